@@ -2,6 +2,7 @@ package dev.redismaintenance.operator.loop;
 
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.operator.memory.ServerAnswers;
+import dev.redismaintenance.operator.observe.Observer;
 import dev.redismaintenance.plan.Trouble;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,11 +19,11 @@ record ClusterPass(WishReader reader, PlanCheck check, PodLoop pods, OperatorSet
 
     /** @param resources the NodeMaintenances of the cluster's pods, by name */
     void run(Pass pass, Map<String, Reconciliation> resources, PassResult result) {
-        // 1. Observe. Each server is asked once, however many pods are in maintenance.
-        ServerAnswers answers = new ServerAnswers();
+        // 1. Observe. The cluster is read once, however many pods are in maintenance.
+        Observer.Round round = reader.observer().begin(pass.requests(), pass.now(), new ServerAnswers());
         List<Wish> wishes = new ArrayList<>();
         for (Reconciliation r : resources.values()) {
-            result.attempt(r, () -> observe(r, answers, result)).ifPresent(wishes::add);
+            result.attempt(r, () -> observe(r, round, result)).ifPresent(wishes::add);
         }
 
         // 2. Plan for all pods, in one pure function.
@@ -48,14 +49,14 @@ record ClusterPass(WishReader reader, PlanCheck check, PodLoop pods, OperatorSet
         }
     }
 
-    private Optional<Wish> observe(Reconciliation r, ServerAnswers answers, PassResult result)
+    private Optional<Wish> observe(Reconciliation r, Observer.Round round, PassResult result)
             throws KubernetesException {
         r.memory().pods().add(r.resource().getSpec().getPodName());
         Optional<Trouble> refusal = Supported.option(r.resource(), settings.overrideGates());
         try {
             if (refusal.isEmpty()) {
                 r.lease().renew();
-                Optional<Wish> wish = reader.read(r, answers);
+                Optional<Wish> wish = reader.read(r, round);
                 if (wish.isEmpty()) {
                     result.wake(r.namespace().itemOf(r.resource()));
                 }

@@ -4,7 +4,6 @@ import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.api.NodeMaintenanceSpec;
 import dev.redismaintenance.cluster.pod.LeaveRequest;
 import dev.redismaintenance.cluster.pod.PodFacts;
-import dev.redismaintenance.cluster.text.TimeText;
 import dev.redismaintenance.kubernetes.ApiCalls;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.PodQuery;
@@ -13,16 +12,16 @@ import dev.redismaintenance.operator.memory.ServerAnswers;
 import dev.redismaintenance.operator.observe.BudgetSurvey;
 import dev.redismaintenance.operator.observe.ClusterOverview;
 import dev.redismaintenance.operator.observe.DrainSurvey;
-import dev.redismaintenance.operator.observe.PendingPods;
+import dev.redismaintenance.operator.observe.Observation;
 import dev.redismaintenance.operator.observe.WorkerObservation;
 import dev.redismaintenance.operator.resource.Automatic;
 import dev.redismaintenance.operator.resource.FieldAdvice;
+import dev.redismaintenance.operator.resource.MaintenanceRequest;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Trouble;
 import dev.redismaintenance.plan.machine.DrainForecast;
 import dev.redismaintenance.plan.pod.ReleasePlanner;
 import dev.redismaintenance.plan.pod.ReleaseRequest;
-import io.fabric8.kubernetes.client.utils.Serialization;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.util.ArrayList;
@@ -69,7 +68,7 @@ public final class DrainPreview {
         List<DrainForecast> forecasts = new ArrayList<>();
         Optional<WorkerObservation> largest = Optional.empty();
         for (String worker : workers) {
-            NodeMaintenance drain = drain(namespace, worker, webhook);
+            MaintenanceRequest drain = MaintenanceRequest.drainOf(namespace, worker, webhook, clock.instant());
             WorkerObservation seen = survey.look(drain, pods, Set.of(), clock.instant());
             DrainForecast forecast = DrainForecast.of(seen.situation());
             forecasts.add(
@@ -83,7 +82,8 @@ public final class DrainPreview {
             }
         }
         // the worker with most pods needs most of a quota, so its writes are tried for all
-        Optional<Trouble> refused = largest.isPresent() ? refusedWrite(largest.get()) : Optional.empty();
+        Optional<Trouble> refused =
+                largest.isPresent() ? refusedWrite(namespace, largest.get(), webhook) : Optional.empty();
         BudgetSurvey budgets = new BudgetSurvey(sources.kubernetes(), namespace, webhook);
         List<DrainForecast> all = new ArrayList<>();
         for (DrainForecast forecast : forecasts) {
@@ -94,38 +94,23 @@ public final class DrainPreview {
         return all;
     }
 
-    private NodeMaintenance drain(String namespace, String worker, boolean webhook) {
-        NodeMaintenance drain = new NodeMaintenance();
-        drain.setMetadata(ApiCalls.named(namespace, worker)
-                .withUid(UUID.nameUUIDFromBytes(worker.getBytes(StandardCharsets.UTF_8))
-                        .toString())
-                .withGeneration(1L)
-                .withCreationTimestamp(TimeText.of(clock.instant()))
-                .withLabels(
-                        Automatic.labels(Optional.of(LeaveRequest.Kind.Drain).filter(kind -> webhook)))
-                .build());
-        drain.setSpec(new NodeMaintenanceSpec());
-        drain.getSpec().setNodeName(worker);
-        return drain;
-    }
-
     /**
      * Returns how a stalled drain ends by itself, if it does. The pods go that have nothing to hand over ({@link PodsWithoutMaintenance}),
      * and an empty node can be a spare once it runs on another worker. The webhook does not hold a pod that has never started.
      */
     private Optional<DrainForecast> afterReleases(
-            DrainSurvey survey, NodeMaintenance drain, WorkerObservation seen, List<PodFacts> pods)
+            DrainSurvey survey, MaintenanceRequest drain, WorkerObservation seen, List<PodFacts> pods)
             throws KubernetesException {
-        String worker = drain.getSpec().getNodeName();
+        String worker = drain.spec().getNodeName();
         List<PodFacts> held = pods.stream()
                 .filter(pod -> pod.kubernetesNode().equals(Optional.of(worker)) && pod.running() && !pod.terminating())
                 .filter(pod -> !seen.situation().ignored().contains(pod.name()))
                 .toList();
         List<PodFacts> released = new ArrayList<>();
         for (PodFacts pod : held) {
-            PendingPods.Look look = survey.lookAt(pod.name(), drain, seen, clock.instant());
-            Decision own = PodsWithoutMaintenance.ownDecision(look.maintenance(), look.observation(), clock.instant());
-            if (ReleasePlanner.decide(look.observation().situation(), ReleaseRequest.ofStalledDrain(own.reason()))
+            Observation look = survey.lookAt(pod.name(), drain, seen, clock.instant());
+            Decision own = PodsWithoutMaintenance.ownDecision(look, clock.instant());
+            if (ReleasePlanner.decide(look.situation(), ReleaseRequest.ofStalledDrain(own.reason()))
                     .granted()) {
                 released.add(pod);
             }
@@ -137,7 +122,7 @@ public final class DrainPreview {
         for (PodFacts pod : released) {
             if (pod.ready()
                     && sources.kubernetes()
-                            .elsewhere(drain.getMetadata().getNamespace(), pod.name())
+                            .elsewhere(drain.namespace(), pod.name())
                             .possible()) {
                 moved.add(pod.name());
             }
@@ -149,12 +134,23 @@ public final class DrainPreview {
                         .filter(then -> !then.isHeld());
     }
 
-    private Optional<Trouble> refusedWrite(WorkerObservation seen) throws KubernetesException {
-        NodeMaintenance dryRun = Serialization.clone(seen.all().get(0));
-        dryRun.getSpec().setDryRun(true);
-        NeededWrites needed =
-                NeededWrites.ofMachine(dryRun, seen, clock.instant()).sample();
+    /** The writes are sent as dry runs of the API server, and the NodeMaintenances of the pods need an owner for that. */
+    private Optional<Trouble> refusedWrite(String namespace, WorkerObservation seen, boolean webhook)
+            throws KubernetesException {
+        String worker = seen.situation().kubernetesNode();
+        NodeMaintenance owner = new NodeMaintenance();
+        owner.setMetadata(ApiCalls.named(namespace, worker)
+                .withUid(UUID.nameUUIDFromBytes(worker.getBytes(StandardCharsets.UTF_8))
+                        .toString())
+                .withLabels(
+                        Automatic.labels(Optional.of(LeaveRequest.Kind.Drain).filter(kind -> webhook)))
+                .build());
+        owner.setSpec(new NodeMaintenanceSpec());
+        owner.getSpec().setNodeName(worker);
+        owner.getSpec().setDryRun(true);
         return new WriteCheck(sources.kubernetes())
-                .obstacle(dryRun.getMetadata().getNamespace(), needed);
+                .obstacle(
+                        namespace,
+                        NeededWrites.ofMachine(owner, seen, clock.instant()).sample());
     }
 }

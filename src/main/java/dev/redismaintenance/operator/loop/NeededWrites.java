@@ -6,11 +6,10 @@ import dev.redismaintenance.cluster.view.Placement;
 import dev.redismaintenance.kubernetes.PlannedWrite;
 import dev.redismaintenance.kubernetes.Quota;
 import dev.redismaintenance.kubernetes.Refusal;
-import dev.redismaintenance.operator.observe.PendingPods;
+import dev.redismaintenance.operator.observe.Observation;
 import dev.redismaintenance.operator.observe.WorkerObservation;
 import dev.redismaintenance.operator.resource.Children;
 import dev.redismaintenance.operator.resource.Intent;
-import dev.redismaintenance.operator.resource.ProgressReader;
 import dev.redismaintenance.operator.underway.NamespaceLease;
 import dev.redismaintenance.plan.Request;
 import dev.redismaintenance.plan.Situation;
@@ -39,7 +38,7 @@ record NeededWrites(List<PlannedWrite> writes, long snapshots, long maintenances
     private static final String MAINTENANCE_KEY = "count/nodemaintenances.redis-maintenance.dev";
 
     static NeededWrites ofPod(NodeMaintenance resource, PodPlan plan, Instant now) {
-        Request request = plan.seen().orElseThrow().request(resource, now);
+        Request request = plan.seen().orElseThrow().request(now);
         List<PlannedWrite> writes = new ArrayList<>(toClose(plan.situation(), request));
         writes.addAll(lease(resource));
         return new NeededWrites(writes, 1, 0);
@@ -55,9 +54,9 @@ record NeededWrites(List<PlannedWrite> writes, long snapshots, long maintenances
         long snapshots = 0;
         long maintenances = 0;
         for (String pod : seen.ahead().keySet()) {
-            PendingPods.Look look = seen.ahead().get(pod);
-            Situation situation = look.observation().situation();
-            writes.addAll(toClose(situation, ProgressReader.request(look.maintenance(), now)));
+            Observation look = seen.ahead().get(pod);
+            Situation situation = look.situation();
+            writes.addAll(toClose(situation, look.asked().toPlan(now)));
             writes.add(
                     new PlannedWrite.CreateMaintenance(Children.make(resource, pod, moving.contains(pod), seen.all())));
             // the maintenance of a pod that moves to another Kubernetes Node has ended before the next one begins

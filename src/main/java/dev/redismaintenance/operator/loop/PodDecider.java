@@ -82,9 +82,9 @@ final class PodDecider {
         if (upgrade.isPresent()) {
             return PodDecision.of(upgrade.get());
         }
-        Request asked = seen.request(resource, now);
+        Request asked = seen.request(now);
         Request request = situation.remembered().reverted().replicaRole() ? asked.staying() : asked;
-        Optional<Decision> blocked = seen.hindrance(resource, request, outOfPatience);
+        Optional<Decision> blocked = seen.hindrance(outOfPatience);
         if (blocked.isEmpty() && Intent.wants(resource) && situation.hasLeft()) {
             Decision away = Intent.dryRun(resource)
                     ? AwayPlanner.rest(situation, request)

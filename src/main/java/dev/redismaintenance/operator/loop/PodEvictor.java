@@ -13,10 +13,11 @@ import dev.redismaintenance.operator.observe.Observer;
 import dev.redismaintenance.operator.resource.Automatic;
 import dev.redismaintenance.operator.resource.Children;
 import dev.redismaintenance.operator.resource.EvictionNotes;
+import dev.redismaintenance.operator.resource.GoingHomeNotes;
 import dev.redismaintenance.operator.resource.Intent;
-import dev.redismaintenance.operator.resource.PresenceReader;
+import dev.redismaintenance.operator.resource.MaintenanceRequest;
 import dev.redismaintenance.operator.resource.ProgressReader;
-import dev.redismaintenance.operator.resource.RunNotes;
+import dev.redismaintenance.operator.resource.ProgressRecord.Fact;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Decisions;
 import dev.redismaintenance.plan.EvictionRecord;
@@ -103,22 +104,24 @@ final class PodEvictor {
             throws KubernetesException {
         NodeMaintenance owner = r.resource();
         boolean stalled = ProgressReader.of(child).stalled();
-        if (PresenceReader.serves(child) && Intent.dryRun(child) && !Intent.wants(owner)) {
+        if (ProgressReader.is(child, Fact.SERVES) && Intent.dryRun(child) && !Intent.wants(owner)) {
             return Optional.of(Decisions.refuse(
                     Reason.EvictingPods,
                     "pod " + step.pod() + " is not evicted for its return: its NodeMaintenance is a dry run"));
         }
-        if (PresenceReader.serves(child) && !stalled) {
+        if (ProgressReader.is(child, Fact.SERVES) && !stalled) {
             return Optional.of(Decisions.wait(
                     Reason.EvictingPods,
                     "pod " + step.pod() + " is evicted for its return when no other pod of its cluster is to leave"));
         }
         kubernetes.pods(r.namespace().name(), PodQuery.fresh(List.of(step.pod())));
-        Observation seen = observer.look(child, r.all(), false, r.now(), answers);
-        Request move = seen.request(child, r.now()).in(Scope.MOVE);
+        Observation seen = observer.begin(r.pass().requests(), r.now(), answers)
+                .look(MaintenanceRequest.of(child, r.all()), false);
+        Request move = seen.request(r.now()).in(Scope.MOVE);
         // the eviction must not wait for a setting that the pod's own loop has stopped making
         Remembered.Reverted reverted = r.namespace().of(child).reverted().last();
-        Situation s = seen.situation().with(Remembered.only(reverted, RunNotes.ofPod(child, r.all())));
+        Situation s = seen.situation()
+                .with(Remembered.only(reverted, seen.asked().runsOfPod(r.pass().requests())));
         Decision left = seen.blocked()
                 .map(Trouble::refusal)
                 .orElseGet(() -> s.hasLeft()
@@ -139,7 +142,7 @@ final class PodEvictor {
     /** Returns the annotation with all pods that are ready for their return, which saves a write for each. */
     private String withThoseGoingHome(Reconciliation r, Step.EvictPod step, WorkerSituation worker) {
         String notes = written.orElseGet(() -> EvictionNotes.text(r.resource()));
-        Set<String> uids = step.purpose() == Purpose.RETURN ? PresenceReader.goingHome(r.resource()) : Set.of();
+        Set<String> uids = step.purpose() == Purpose.RETURN ? GoingHomeNotes.of(r.resource()) : Set.of();
         for (WorkerPod part : worker.parts()) {
             Optional<String> uid = part.seat().map(PodLocation::uid).filter(uids::contains);
             if (uid.isPresent() && part.stage() == Stage.VACATED) {

@@ -160,7 +160,7 @@ record PodLoop(
         Observation seen = plan.seen().orElseThrow();
         Failure failure;
         try {
-            runner.run(act.step(), r.resource(), seen.request(r.resource(), r.now()), seen, r.now());
+            runner.run(act.step(), seen, r.now());
             return ReconcileResult.after(pace.afterStep());
         } catch (ServerException e) {
             failure = new Failure(e.getMessage(), Optional.empty());

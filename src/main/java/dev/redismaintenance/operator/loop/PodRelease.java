@@ -8,6 +8,7 @@ import dev.redismaintenance.gate.Peer;
 import dev.redismaintenance.operator.resource.Automatic;
 import dev.redismaintenance.operator.resource.Children;
 import dev.redismaintenance.operator.resource.Intent;
+import dev.redismaintenance.operator.resource.MaintenanceRequest;
 import dev.redismaintenance.operator.resource.ProgressReader;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Reason;
@@ -47,7 +48,7 @@ record PodRelease(NodeMaintenance resource, List<NodeMaintenance> all, Duration 
         // the worker may wait for another pod or for copies of this shard, so the pod is judged as if it left alone
         Decision decision = decided.reason() == Reason.WaitingForRelease
                 ? EnterPlanner.decide(
-                        seen, ProgressReader.request(resource, now).in(Scope.MOVE))
+                        seen, MaintenanceRequest.of(resource, all).toPlan(now).in(Scope.MOVE))
                 : decided;
         Optional<LeaveRequest.Kind> kind = seen.pod()
                 .flatMap(pod -> pod.leave().request())

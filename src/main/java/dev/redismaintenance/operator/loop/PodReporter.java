@@ -58,7 +58,7 @@ record PodReporter(Kubernetes kubernetes, LoopListener listener, Pace pace) {
                 .ifPresent(source -> status.getNodes().forEach(node -> node.setPasswordSource(source)));
         NextProgress next = new NextProgress(r.resource(), decision, stalled);
         ProgressRecord progress = plan.seen()
-                .map(seen -> next.ofPod(plan.situation(), seen.request(r.resource(), r.now())))
+                .map(seen -> next.ofPod(plan.situation(), seen.request(r.now())))
                 .orElseGet(next::unobserved);
         boolean skipped = limit.skips(status, progress);
         boolean due = ProgressWriter.isDue(r.resource(), progress, !skipped);

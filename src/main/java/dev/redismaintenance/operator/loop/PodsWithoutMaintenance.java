@@ -11,14 +11,12 @@ import dev.redismaintenance.operator.memory.ClusterMemory;
 import dev.redismaintenance.operator.memory.ServerAnswers;
 import dev.redismaintenance.operator.memory.WorkItem;
 import dev.redismaintenance.operator.observe.Observation;
-import dev.redismaintenance.operator.observe.PendingPods;
 import dev.redismaintenance.operator.observe.ReleaseSurvey;
 import dev.redismaintenance.operator.observe.WorkerObservation;
 import dev.redismaintenance.operator.resource.Automatic;
 import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.operator.resource.ProgressReader;
 import dev.redismaintenance.plan.Decision;
-import dev.redismaintenance.plan.Request;
 import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.pod.EnterPlanner;
 import dev.redismaintenance.plan.pod.ReleasePlanner;
@@ -54,12 +52,12 @@ record PodsWithoutMaintenance(Kubernetes kubernetes, ReleaseSurvey survey) {
                 .toList();
         ServerAnswers answers = new ServerAnswers();
         for (PodFacts pod : pods) {
-            PendingPods.Look look = survey.look(worker, pod.name(), r.all(), r.now(), answers);
+            Observation look = survey.look(r.request(), pod.name(), r.pass().requests(), r.now(), answers);
             boolean granted = isGranted(r, look, stalled);
             if (!granted) {
                 new DrainableLabeler(kubernetes).withdraw(r.namespace().name(), pod);
             } else if (!pod.leave().drainable()) {
-                ClusterMemory cluster = look.observation().cluster();
+                ClusterMemory cluster = look.cluster();
                 cluster.proposedReleases().put(pod.name(), r.name());
                 result.wake(new WorkItem.Cluster(r.namespace().name(), cluster));
             }
@@ -84,9 +82,8 @@ record PodsWithoutMaintenance(Kubernetes kubernetes, ReleaseSurvey survey) {
             return Optional.empty();
         }
         kubernetes.pods(r.namespace().name(), PodQuery.fresh(List.of(pod)));
-        PendingPods.Look look = survey.look(r.resource(), pod, r.all(), r.now(), new ServerAnswers());
-        Optional<PodFacts> held = look.observation()
-                .situation()
+        Observation look = survey.look(r.request(), pod, r.pass().requests(), r.now(), new ServerAnswers());
+        Optional<PodFacts> held = look.situation()
                 .pod()
                 .filter(p -> p.mark().isEmpty()
                         && !p.leave().drainable()
@@ -100,8 +97,8 @@ record PodsWithoutMaintenance(Kubernetes kubernetes, ReleaseSurvey survey) {
     }
 
     /** The worker's reason may be about another pod, so the pod's own one counts. */
-    private static boolean isGranted(Reconciliation r, PendingPods.Look look, boolean stalled) {
-        Situation s = look.observation().situation();
+    private static boolean isGranted(Reconciliation r, Observation look, boolean stalled) {
+        Situation s = look.situation();
         // the steps of another maintenance make the servers disagree for seconds, and nobody would join an empty
         // successor to its shard
         boolean passing =
@@ -109,15 +106,12 @@ record PodsWithoutMaintenance(Kubernetes kubernetes, ReleaseSurvey survey) {
         ReleaseRequest request = new ReleaseRequest(
                 s.pod().flatMap(pod -> pod.leave().request()).map(LeaveRequest::kind),
                 stalled && !passing ? ReleaseRequest.Progress.STALLED : ReleaseRequest.Progress.UNDER_WAY,
-                ownDecision(look.maintenance(), look.observation(), r.now())
-                        .reason()
-                        .hold(),
+                ownDecision(look, r.now()).reason().hold(),
                 r.memory().phases().waited(r.now()));
         return ReleasePlanner.decide(s, request).granted();
     }
 
-    static Decision ownDecision(NodeMaintenance own, Observation seen, Instant now) {
-        Request request = seen.request(own, now);
-        return seen.hindrance(own, request, false).orElseGet(() -> EnterPlanner.decide(seen.situation(), request));
+    static Decision ownDecision(Observation seen, Instant now) {
+        return seen.hindrance(false).orElseGet(() -> EnterPlanner.decide(seen.situation(), seen.request(now)));
     }
 }

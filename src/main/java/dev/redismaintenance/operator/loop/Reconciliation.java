@@ -3,6 +3,7 @@ package dev.redismaintenance.operator.loop;
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.operator.memory.NamespaceMemory;
 import dev.redismaintenance.operator.memory.ResourceMemory;
+import dev.redismaintenance.operator.resource.MaintenanceRequest;
 import dev.redismaintenance.operator.underway.NamespaceLease;
 import java.time.Instant;
 import java.util.List;
@@ -33,5 +34,9 @@ record Reconciliation(Pass pass, NodeMaintenance resource, ResourceMemory memory
 
     Instant now() {
         return pass.now();
+    }
+
+    MaintenanceRequest request() {
+        return MaintenanceRequest.of(resource, all());
     }
 }

@@ -14,8 +14,9 @@ import dev.redismaintenance.operator.resource.Automatic;
 import dev.redismaintenance.operator.resource.CascadingDeletion;
 import dev.redismaintenance.operator.resource.Children;
 import dev.redismaintenance.operator.resource.Intent;
-import dev.redismaintenance.operator.resource.PresenceReader;
+import dev.redismaintenance.operator.resource.MaintenanceRequest;
 import dev.redismaintenance.operator.resource.ProgressReader;
+import dev.redismaintenance.operator.resource.ProgressRecord.Fact;
 import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.pod.HoldText;
 import dev.redismaintenance.plan.pod.Release;
@@ -66,12 +67,11 @@ public final class ReleaseCheck {
         }
         Situation seen = surveys.get()
                 .look(
-                        maintenance.get(),
+                        MaintenanceRequest.of(maintenance.get(), all),
                         pod.name(),
-                        CascadingDeletion.ignoredIn(all),
+                        MaintenanceRequest.of(CascadingDeletion.ignoredIn(all)),
                         clock.instant(),
                         new ServerAnswers(new TimeLimitedReader(questions, clock, deadline)))
-                .observation()
                 .situation();
         if (seen.pod()
                 .filter(cached -> cached.uid().equals(pod.uid())
@@ -163,12 +163,12 @@ public final class ReleaseCheck {
                         .filter(m -> pod.leave().request().isPresent()
                                 && (Automatic.requestedBy(m).isPresent() || Intent.hasNodeName(m))
                                 && ProgressReader.holds(m))
-                        .filter(m -> (names(m, pod) && !PresenceReader.serves(m))
+                        .filter(m -> (names(m, pod) && !ProgressReader.is(m, Fact.SERVES))
                                 || (Intent.hasNodeName(m)
                                         && pod.kubernetesNode()
                                                 .equals(Optional.of(m.getSpec().getNodeName()))));
         return candidates.min(Comparator.comparing(Intent::hasNodeName)
-                .thenComparing(PresenceReader::serves)
+                .thenComparing(m -> ProgressReader.is(m, Fact.SERVES))
                 .thenComparing(m -> !ProgressReader.holds(m)));
     }
 

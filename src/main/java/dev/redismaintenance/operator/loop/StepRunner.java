@@ -1,6 +1,5 @@
 package dev.redismaintenance.operator.loop;
 
-import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.SlotRanges;
@@ -32,11 +31,11 @@ import java.util.Optional;
 
 /** Carries out one step: a few calls, none of which waits for an outcome. Whether it worked shows the next look. */
 public record StepRunner(Kubernetes kubernetes, Servers servers, OperatorMemory memory) {
-    public void run(Step step, NodeMaintenance resource, Request request, Observation seen, Instant now) throws KubernetesException,
-            ServerException {
-        String namespace = resource.getMetadata().getNamespace();
+    public void run(Step step, Observation seen, Instant now) throws KubernetesException, ServerException {
+        Request request = seen.request(now);
+        String namespace = seen.asked().namespace();
         NamespaceMemory known = memory.of(namespace);
-        String pod = resource.getSpec().getPodName();
+        String pod = seen.asked().pod();
         Optional<Recorded> recorded = seen.situation().recorded();
         RecordWriter records = new RecordWriter(kubernetes, namespace);
         // the switch over a sealed type is not in Java 17; one line a step keeps it readable
@@ -73,7 +72,7 @@ public record StepRunner(Kubernetes kubernetes, Servers servers, OperatorMemory 
         } else if (step instanceof Step.MoveSlots s) {
             List<NodeId> primaries = seen.situation().view().all().stream().filter(m -> m.role() == Role.PRIMARY).map(Member::id).toList();
             known.workers().move(pod, s.transfers(),
-                    new SlotWorkers.Terms(resource.getSpec().getMaxConcurrentMoves(), allowed(s, seen.situation()), seen.onlyKeyByKey(),
+                    new SlotWorkers.Terms(seen.asked().spec().getMaxConcurrentMoves(), allowed(s, seen.situation()), seen.onlyKeyByKey(),
                             report -> mayFork(seen, report)),
                     seen.endpoints(), primaries);
         } else if (step instanceof Step.Adopt s) {

@@ -6,12 +6,10 @@ import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.ManagingOperator;
 import dev.redismaintenance.operator.memory.ClusterMemory;
-import dev.redismaintenance.operator.memory.ServerAnswers;
 import dev.redismaintenance.operator.observe.Observation;
 import dev.redismaintenance.operator.observe.Observer;
 import dev.redismaintenance.operator.resource.ProgressReader;
 import dev.redismaintenance.operator.resource.ProgressRecord.Fact;
-import dev.redismaintenance.operator.resource.RunNotes;
 import dev.redismaintenance.operator.underway.PendingFailovers;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Remembered;
@@ -28,12 +26,9 @@ record WishReader(Kubernetes kubernetes, Observer observer, Pace pace) {
 
     /**
      * Returns empty if the pod is of another cluster than assumed. The memory of the resource then has the right one.
-     *
-     * @param answers those that the servers have given in this pass
      */
-    Optional<Wish> read(Reconciliation r, ServerAnswers answers) throws KubernetesException {
-        Observation seen =
-                observer.look(r.resource(), r.all(), !ProgressReader.isReady(r.resource()), r.now(), answers);
+    Optional<Wish> read(Reconciliation r, Observer.Round round) throws KubernetesException {
+        Observation seen = round.look(r.request(), !ProgressReader.isReady(r.resource()));
         Optional<ClusterMemory> cluster = Optional.of(seen.cluster());
         if (!r.memory().cluster().getAndSet(cluster).equals(cluster)) {
             return Optional.empty();
@@ -65,7 +60,7 @@ record WishReader(Kubernetes kubernetes, Observer observer, Pace pace) {
                         failovers.elections(),
                         r.memory().fullCopies().repeated(s.view()),
                         r.memory().keyCounts().lost(s.view(), s.begun()),
-                        RunNotes.ofPod(resource, r.all())));
+                        seen.asked().runsOfPod(r.pass().requests())));
     }
 
     /** An earlier process may have requested a failover for any maintenance of the cluster, not only for the first that this one meets. */

@@ -10,7 +10,6 @@ import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.operator.idle.ReadyMonitor;
 import dev.redismaintenance.operator.memory.PhaseTracker;
 import dev.redismaintenance.operator.observe.Observation;
-import dev.redismaintenance.operator.observe.PendingPods;
 import dev.redismaintenance.operator.observe.WorkerObservation;
 import dev.redismaintenance.operator.observe.WorkerObserver;
 import dev.redismaintenance.operator.report.StatusWriter;
@@ -114,8 +113,7 @@ record WorkerReporter(
         Optional<Observation> next = seen.situation().stops().stream()
                 .filter(one -> one.rehearsal().end().reason() == decided.reason())
                 .findFirst()
-                .map(one -> seen.ahead().get(one.pod()))
-                .map(PendingPods.Look::observation);
+                .map(one -> seen.ahead().get(one.pod()));
         PhaseTracker.Phase phase =
                 r.memory().phases().at(decided, next.map(Observation::copies).orElse(Copies.NONE), r.now());
         return decided instanceof Decision.Wait

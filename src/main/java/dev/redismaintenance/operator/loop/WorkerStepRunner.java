@@ -5,16 +5,15 @@ import dev.redismaintenance.cluster.pod.Cordon;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.operator.memory.WorkItem;
-import dev.redismaintenance.operator.observe.PendingPods;
+import dev.redismaintenance.operator.observe.Observation;
 import dev.redismaintenance.operator.observe.WorkerObservation;
 import dev.redismaintenance.operator.report.EventReason;
 import dev.redismaintenance.operator.resource.Automatic;
 import dev.redismaintenance.operator.resource.CascadingDeletion;
 import dev.redismaintenance.operator.resource.Children;
 import dev.redismaintenance.operator.resource.EvictionNotes;
+import dev.redismaintenance.operator.resource.GoingHomeNotes;
 import dev.redismaintenance.operator.resource.Intent;
-import dev.redismaintenance.operator.resource.PresenceReader;
-import dev.redismaintenance.operator.resource.ProgressReader;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.EvictionRecord;
 import dev.redismaintenance.plan.Reason;
@@ -101,7 +100,7 @@ record WorkerStepRunner(Kubernetes kubernetes, Supplier<PodEvictor> evictors, St
                 .filter(uid -> !uid.isEmpty())
                 .collect(Collectors.toCollection(TreeSet::new));
         // the UID of a pod that has gone does no harm, and is not worth a write
-        Set<String> noted = new HashSet<>(PresenceReader.goingHome(r.resource()));
+        Set<String> noted = new HashSet<>(GoingHomeNotes.of(r.resource()));
         noted.retainAll(seen.situation().parts().stream()
                 .flatMap(part -> part.seat().stream())
                 .filter(pod -> !pod.terminating())
@@ -110,7 +109,7 @@ record WorkerStepRunner(Kubernetes kubernetes, Supplier<PodEvictor> evictors, St
         if (noted.equals(wanted) || r.lease().take(r.name()).isPresent()) {
             return Set.of();
         }
-        kubernetes.annotateMaintenance(r.resource(), PresenceReader.GOING_HOME, String.join(",", wanted));
+        kubernetes.annotateMaintenance(r.resource(), GoingHomeNotes.ANNOTATION, String.join(",", wanted));
         return seen.children().stream().map(r.namespace()::itemOf).collect(Collectors.toSet());
     }
 
@@ -162,16 +161,15 @@ record WorkerStepRunner(Kubernetes kubernetes, Supplier<PodEvictor> evictors, St
 
     /** Counts for the rehearsal of a pod. The pod's own maintenance reuses the result. */
     private void countSlots(Reconciliation r, Step step, WorkerObservation seen) throws KubernetesException {
-        PendingPods.Look look = seen.situation().stops().stream()
+        Observation look = seen.situation().stops().stream()
                 .filter(one -> one.rehearsal().end() instanceof Decision.Act count
                         && count.step().equals(step))
                 .map(one -> seen.ahead().get(one.pod()))
                 .findFirst()
                 .orElseThrow();
-        NodeMaintenance child = look.maintenance();
-        r.memory().pods().add(child.getSpec().getPodName());
+        r.memory().pods().add(look.asked().pod());
         try {
-            podSteps.run(step, child, ProgressReader.request(child, r.now()), look.observation(), r.now());
+            podSteps.run(step, look, r.now());
         } catch (ServerException e) {
             throw new IllegalStateException("counting runs in the background and asks no server here: " + step, e);
         }

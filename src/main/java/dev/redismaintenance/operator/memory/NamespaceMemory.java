@@ -3,6 +3,7 @@ package dev.redismaintenance.operator.memory;
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.kubernetes.ApiCalls;
 import dev.redismaintenance.operator.resource.Intent;
+import dev.redismaintenance.operator.resource.MaintenanceRequest;
 import dev.redismaintenance.operator.underway.NamespaceLease;
 import dev.redismaintenance.operator.underway.PendingFailovers;
 import dev.redismaintenance.operator.underway.SlotWorkers;
@@ -56,10 +57,21 @@ public record NamespaceMemory(
 
     /** Returns the cluster of a pod's maintenance, as far as it is known before the next observation. */
     public Optional<ClusterMemory> clusterOf(NodeMaintenance resource) {
-        return find(resource.getMetadata().getName())
-                .filter(known -> known.uid().equals(resource.getMetadata().getUid()))
+        return clusterOf(
+                resource.getMetadata().getName(),
+                resource.getMetadata().getUid(),
+                resource.getSpec().getPodName());
+    }
+
+    public Optional<ClusterMemory> clusterOf(MaintenanceRequest request) {
+        return clusterOf(request.name(), request.uid(), request.pod());
+    }
+
+    private Optional<ClusterMemory> clusterOf(String resource, String uid, String pod) {
+        return find(resource)
+                .filter(known -> known.uid().equals(uid))
                 .flatMap(known -> known.cluster().get())
-                .or(() -> clusters.ofPod(resource.getSpec().getPodName()));
+                .or(() -> clusters.ofPod(pod));
     }
 
     /** Returns the item whose pass works on the resource. A pod of no known cluster gets its own, until an observation shows more. */

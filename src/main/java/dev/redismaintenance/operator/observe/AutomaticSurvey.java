@@ -1,6 +1,5 @@
 package dev.redismaintenance.operator.observe;
 
-import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.pod.PodFacts;
@@ -12,10 +11,7 @@ import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.operator.connect.ConnectionChoice;
 import dev.redismaintenance.operator.memory.Absences;
-import dev.redismaintenance.operator.resource.Automatic;
-import dev.redismaintenance.operator.resource.Children;
-import dev.redismaintenance.operator.resource.Intent;
-import dev.redismaintenance.operator.resource.ProgressReader;
+import dev.redismaintenance.operator.resource.MaintenanceRequest;
 import dev.redismaintenance.plan.AutomaticRequest;
 import dev.redismaintenance.plan.Permissions;
 import dev.redismaintenance.plan.Scope;
@@ -42,12 +38,8 @@ import java.util.stream.Stream;
  * @param forced the worker goes down whether or not its pods have left, so nothing waits for a person
  */
 record AutomaticSurvey(
-        Kubernetes kubernetes,
-        NodeMaintenance self,
-        List<NodeMaintenance> all,
-        MemberSearch members,
-        ConnectionChoice chosen,
-        boolean forced) {
+        Kubernetes kubernetes, MaintenanceRequest self, MemberSearch members, ConnectionChoice chosen, boolean forced) {
+
     /** A restarting pod has to be scheduled, get its volume and pull its image. The time is an estimate, not a measurement. */
     private static final Duration REPLICA_TIME = Duration.ofMinutes(2);
     /** cluster-autoscaler and the notice of a spot instance leave two minutes, most of which the slots then need. */
@@ -56,7 +48,7 @@ record AutomaticSurvey(
     private static final Duration ELECTION_TIME = Duration.ofSeconds(15);
 
     Situation addTo(Situation s, Collection<PodFacts> pods, Absences absences, Instant now) throws KubernetesException {
-        if (!Automatic.is(self)) {
+        if (!self.automatic()) {
             return s;
         }
         ClusterView view = s.view();
@@ -68,20 +60,17 @@ record AutomaticSurvey(
                 view, m -> isWorking(view, m) || s.isAway(m.id()) || awaitsEviction(view, m) || awaitsRepair.test(m));
         Map<NodeId, Duration> absent =
                 view.blind() ? Map.of() : absences.observe(ids(view, m -> isAbsent(s, m, stopped)), excused, now);
-        Duration patience =
-                forced || Automatic.hasDeadline(Children.owner(self, all).orElse(self))
-                        ? REPLICA_TIME_WITH_DEADLINE
-                        : REPLICA_TIME;
+        Duration patience = forced || self.root().origin().deadline() ? REPLICA_TIME_WITH_DEADLINE : REPLICA_TIME;
         Set<NodeId> replicas = ids(view, m -> absent.containsKey(m.id()) && !m.voter() && !s.isAway(m.id()));
         Set<NodeId> overdue = ids(
                 view,
                 m -> replicas.contains(m.id())
                         && absent.get(m.id()).compareTo(patience) >= 0
                         && !excused.contains(m.id()));
-        Set<NodeId> failed = Automatic.requestedBy(self).isPresent() ? failedShards(view, absent) : Set.of();
+        Set<NodeId> failed = self.requestedBy().isPresent() ? failedShards(view, absent) : Set.of();
         AutomaticRequest request = new AutomaticRequest(
-                self.getMetadata().getNamespace(),
-                Automatic.requestedBy(self),
+                self.namespace(),
+                self.requestedBy(),
                 stopped,
                 replicas.stream().filter(id -> !overdue.contains(id)).collect(Collectors.toSet()),
                 overdue,
@@ -110,14 +99,11 @@ record AutomaticSurvey(
     /** Returns the replicas on the primary's own worker that it waits for. Without that wait, its slots would move. */
     private Set<NodeId> moving(Situation s, Set<NodeId> overdue) throws KubernetesException {
         Set<NodeId> moving = new HashSet<>();
-        boolean exists = all.stream()
-                .anyMatch(
-                        m -> m.getMetadata().getUid().equals(self.getMetadata().getUid()));
+        boolean exists = self.state().generation().isPresent();
         // a primary waits for a replica that has not begun to move only until its own maintenance stalls
-        boolean waits = exists && !ProgressReader.of(self).stalled() && ProgressReader.of(self) != Stage.MOVING_SLOTS;
-        Optional<Member> primary = s.target()
-                .filter(node ->
-                        node.voter() && !s.hasLeft() && Intent.wants(self) && Children.scope(self) == Scope.PART);
+        boolean waits = exists && !self.stage().stalled() && self.stage() != Stage.MOVING_SLOTS;
+        Optional<Member> primary =
+                s.target().filter(node -> node.voter() && !s.hasLeft() && self.wants() && self.scope() == Scope.PART);
         for (Member replica : primary.map(p -> s.view().replicasOf(p.id())).orElse(List.of())) {
             Optional<PodFacts> asked = replica.pod()
                     .filter(this::isToLeave)
@@ -135,15 +121,13 @@ record AutomaticSurvey(
     private boolean isToLeave(PodFacts pod) {
         return pod.terminating()
                 || pod.leave().request().isPresent()
-                || (pod.closed() && Automatic.requestedBy(self).isPresent());
+                || (pod.closed() && self.requestedBy().isPresent());
     }
 
     /** An operator that may not check this moves the slots, as {@link PendingPods} does. */
     private boolean canRunElsewhere(PodFacts pod) throws KubernetesException {
         try {
-            return kubernetes
-                    .elsewhere(self.getMetadata().getNamespace(), pod.name())
-                    .possible();
+            return kubernetes.elsewhere(self.namespace(), pod.name()).possible();
         } catch (KubernetesException e) {
             e.unlessForbidden();
             return false;

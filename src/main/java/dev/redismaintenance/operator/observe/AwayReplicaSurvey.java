@@ -1,6 +1,5 @@
 package dev.redismaintenance.operator.observe;
 
-import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.pod.Reach;
@@ -12,9 +11,7 @@ import dev.redismaintenance.gate.AwayReplica;
 import dev.redismaintenance.gate.Peer;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
-import dev.redismaintenance.operator.resource.Automatic;
-import dev.redismaintenance.operator.resource.Children;
-import dev.redismaintenance.operator.resource.Intent;
+import dev.redismaintenance.operator.resource.MaintenanceRequest;
 import dev.redismaintenance.plan.Scope;
 import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.replica.ShardCopies;
@@ -35,10 +32,10 @@ import java.util.stream.Stream;
  * @param snapshots those of the other pods
  */
 record AwayReplicaSurvey(
-        Kubernetes kubernetes, NodeMaintenance self, Map<String, PodFacts> pods, List<Placement> snapshots) {
+        Kubernetes kubernetes, MaintenanceRequest self, Map<String, PodFacts> pods, List<Placement> snapshots) {
 
     Situation addTo(Situation s) throws KubernetesException {
-        Optional<Member> primary = s.target().filter(node -> node.voter() && Intent.wants(self));
+        Optional<Member> primary = s.target().filter(node -> node.voter() && self.wants());
         List<AwayReplica> away = new ArrayList<>();
         for (Member replica : primary.map(p -> ShardCopies.of(s.view(), p)).orElse(List.of())) {
             if (wasDown(replica)) {
@@ -86,7 +83,7 @@ record AwayReplicaSurvey(
 
     /** A primary that waited for such a replica would wait for the end of its own maintenance. */
     private boolean leavesWithPrimary(Situation s, Member replica) {
-        return (Children.scope(self) != Scope.MOVE && s.machineOfTarget().contains(replica.id()))
+        return (self.scope() != Scope.MOVE && s.machineOfTarget().contains(replica.id()))
                 || peersOf(s, replica).anyMatch(peer -> peer.is(Peer.Is.SIBLING) && !peer.is(Peer.Is.AWAY));
     }
 
@@ -132,7 +129,7 @@ record AwayReplicaSurvey(
     /** An automatic maintenance waits for every absent replica anyway, and for a limited time ({@link AutomaticSurvey}). */
     private Optional<AwayReplica> restarting(Situation s, Member replica) {
         return peersOf(s, replica)
-                .filter(peer -> !Automatic.is(self) && peer.begun())
+                .filter(peer -> !self.automatic() && peer.begun())
                 .flatMap(peer -> Optional.ofNullable(pods.get(peer.podName())).stream())
                 .filter(pod -> pod.terminating()
                         || (!pod.running() && pod.reach().standstill().isEmpty()))
@@ -177,7 +174,7 @@ record AwayReplicaSurvey(
     /** An operator that may not read the workers cannot tell this replica from a broken one. */
     private List<String> awaitedWorkers(PodFacts pod) throws KubernetesException {
         try {
-            return kubernetes.awaitedWorkers(self.getMetadata().getNamespace(), pod.name());
+            return kubernetes.awaitedWorkers(self.namespace(), pod.name());
         } catch (KubernetesException e) {
             e.unlessForbidden();
             return List.of();

@@ -1,13 +1,12 @@
 package dev.redismaintenance.operator.observe;
 
-import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.client.ClientActivity;
 import dev.redismaintenance.cluster.client.ClientTrait;
 import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.operator.memory.ListedClients;
-import dev.redismaintenance.operator.resource.Intent;
+import dev.redismaintenance.operator.resource.MaintenanceRequest;
 import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.client.ClientAccess;
 import dev.redismaintenance.plan.client.ClientEffects;
@@ -21,9 +20,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Adds to the situation of a dry run what the connections of the affected servers do. */
-record ClientSurvey(Servers servers, ListedClients listed, NodeMaintenance resource, Instant now) {
+record ClientSurvey(Servers servers, ListedClients listed, MaintenanceRequest resource, Instant now) {
     Situation addTo(Situation s, Map<NodeId, Endpoint> endpoints) {
-        if (!Intent.dryRun(resource)) {
+        if (!resource.dryRun()) {
             return s;
         }
         ClusterView view = s.view();
@@ -41,8 +40,8 @@ record ClientSurvey(Servers servers, ListedClients listed, NodeMaintenance resou
 
     private ListedClients.Key key(Member node) {
         return new ListedClients.Key(
-                resource.getMetadata().getUid(),
-                resource.getMetadata().getGeneration(),
+                resource.uid(),
+                resource.state().generation().orElse(0L),
                 node.report().orElseThrow().runId());
     }
 

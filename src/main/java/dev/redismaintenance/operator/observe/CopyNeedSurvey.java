@@ -1,6 +1,5 @@
 package dev.redismaintenance.operator.observe;
 
-import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.pod.LeaveRequest;
 import dev.redismaintenance.cluster.pod.PodFacts;
@@ -8,9 +7,7 @@ import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
-import dev.redismaintenance.operator.resource.Automatic;
-import dev.redismaintenance.operator.resource.Children;
-import dev.redismaintenance.operator.resource.Intent;
+import dev.redismaintenance.operator.resource.MaintenanceRequest;
 import dev.redismaintenance.plan.CopyNeed;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Scope;
@@ -20,7 +17,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Reads the {@link CopyNeed} of an automatic maintenance. That costs several requests, so it asks only if a copy may be the next step. */
-record CopyNeedSurvey(Kubernetes kubernetes, NodeMaintenance self) {
+record CopyNeedSurvey(Kubernetes kubernetes, MaintenanceRequest self) {
 
     /** @param forced the worker goes down whatever a budget says */
     CopyNeed of(Situation s, boolean forced) throws KubernetesException {
@@ -29,9 +26,9 @@ record CopyNeedSurvey(Kubernetes kubernetes, NodeMaintenance self) {
                         && !p.terminating()
                         && !p.leave().drainable());
         Optional<Member> primary = s.node().flatMap(s.view()::primaryOf).filter(Member::voter);
-        boolean evicted = !Automatic.requestedBy(self).equals(Optional.of(LeaveRequest.Kind.Update));
+        boolean evicted = !self.requestedBy().equals(Optional.of(LeaveRequest.Kind.Update));
         boolean begun = !s.transfers().isEmpty() || !s.loans().isEmpty();
-        if (pod.isEmpty() || primary.isEmpty() || !evicted || begun || !Intent.wants(self) || s.hasLeft()) {
+        if (pod.isEmpty() || primary.isEmpty() || !evicted || begun || !self.wants() || s.hasLeft()) {
             return CopyNeed.NONE;
         }
         long copies = s.view()
@@ -40,8 +37,7 @@ record CopyNeedSurvey(Kubernetes kubernetes, NodeMaintenance self) {
                         && m.inSync()
                         && !m.machine().equals(pod.get().kubernetesNode()))
                 .count();
-        boolean bound =
-                copies < 2 && Children.scope(self) == Scope.PART && mayHaveSpare(s.view()) && isBound(pod.get());
+        boolean bound = copies < 2 && self.scope() == Scope.PART && mayHaveSpare(s.view()) && isBound(pod.get());
         boolean copiesData = bound || (copies == 0 && s.target().equals(primary));
         return new CopyNeed(bound, copiesData && !forced ? budget(pod.get()) : Optional.empty());
     }
@@ -55,9 +51,7 @@ record CopyNeedSurvey(Kubernetes kubernetes, NodeMaintenance self) {
     /** An operator that may not check this cannot count on the pod. */
     private boolean isBound(PodFacts pod) throws KubernetesException {
         try {
-            return !kubernetes
-                    .elsewhere(self.getMetadata().getNamespace(), pod.name())
-                    .expected();
+            return !kubernetes.elsewhere(self.namespace(), pod.name()).expected();
         } catch (KubernetesException e) {
             e.unlessForbidden();
             return true;
@@ -68,11 +62,9 @@ record CopyNeedSurvey(Kubernetes kubernetes, NodeMaintenance self) {
         String worker = pod.kubernetesNode().orElseThrow();
         try {
             BudgetSurvey budgets = new BudgetSurvey(
-                    kubernetes,
-                    self.getMetadata().getNamespace(),
-                    Automatic.requestedBy(self).isPresent());
+                    kubernetes, self.namespace(), self.requestedBy().isPresent());
             Optional<DrainForecast> held =
-                    Automatic.ofSinglePod(self) ? budgets.of(worker, pod) : budgets.of(worker, List.of(pod));
+                    self.isOfSinglePod() ? budgets.of(worker, pod) : budgets.of(worker, List.of(pod));
             return held.map(
                     why -> why.hold("no data is copied for pod " + pod.name() + " yet, because " + why.message()));
         } catch (KubernetesException e) {

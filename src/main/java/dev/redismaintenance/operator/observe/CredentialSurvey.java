@@ -2,8 +2,8 @@ package dev.redismaintenance.operator.observe;
 
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.node.Profile;
+import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.Member;
-import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.server.ConnectionSettings;
 import dev.redismaintenance.server.Endpoint;
 import java.util.List;
@@ -14,12 +14,12 @@ import java.util.TreeMap;
 final class CredentialSurvey {
     private CredentialSurvey() {}
 
-    static Situation addTo(Situation s, Map<NodeId, Endpoint> endpoints) {
+    static ClusterView addTo(ClusterView view, Map<NodeId, Endpoint> endpoints) {
         Map<NodeId, String> passwords = new TreeMap<>();
         Map<NodeId, String> authorities = new TreeMap<>();
         endpoints.forEach((id, server) -> {
             ConnectionSettings settings = server.settings();
-            if (s.view().member(id).filter(Member::reachable).isPresent()) {
+            if (view.member(id).filter(Member::reachable).isPresent()) {
                 settings.tls().flatMap(ConnectionSettings.Tls::caPem).ifPresent(pem -> authorities.put(id, pem));
                 if (settings.user().isEmpty()) {
                     passwords.put(id, settings.password().map(String::strip).orElse(""));
@@ -29,15 +29,14 @@ final class CredentialSurvey {
         List<String> allPasswords = passwords.values().stream().distinct().toList();
         List<String> allAuthorities = authorities.values().stream().distinct().toList();
         if (allPasswords.stream().allMatch(String::isEmpty) && allAuthorities.size() < 2) {
-            return s;
+            return view;
         }
-        return s.with(s.view()
-                .withReports(
-                        s.view().members().keySet(),
-                        (id, report) -> report.with(report.profile()
-                                .with(new Profile.Credentials(
-                                        number(passwords.get(id), allPasswords),
-                                        number(authorities.get(id), allAuthorities))))));
+        return view.withReports(
+                view.members().keySet(),
+                (id, report) -> report.with(report.profile()
+                        .with(new Profile.Credentials(
+                                number(passwords.get(id), allPasswords),
+                                number(authorities.get(id), allAuthorities)))));
     }
 
     /** @param secret null if it is unknown */

@@ -1,6 +1,5 @@
 package dev.redismaintenance.operator.observe;
 
-import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.cluster.pod.Cordon;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.view.ClusterView;
@@ -9,7 +8,7 @@ import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.operator.memory.OperatorMemory;
 import dev.redismaintenance.operator.memory.ServerAnswers;
-import dev.redismaintenance.operator.resource.Children;
+import dev.redismaintenance.operator.resource.MaintenanceRequest;
 import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.Step;
 import dev.redismaintenance.plan.machine.ClusterRehearsal;
@@ -64,50 +63,50 @@ public final class DrainSurvey {
     }
 
     /**
-     * @param drain the maintenance that a drain would create
+     * @param drain the request that a drain would make
      * @param pods  the cluster's pods on all workers
      * @param left  those of the worker that count as running on another one
      */
-    public WorkerObservation look(NodeMaintenance drain, List<PodFacts> pods, Set<String> left, Instant now)
+    public WorkerObservation look(MaintenanceRequest drain, List<PodFacts> pods, Set<String> left, Instant now)
             throws KubernetesException {
         PendingPods.Entering entering = new PendingPods.Entering(drain, List.of(drain), evictions, now);
-        PendingPods.Found found = pending.rehearse(entering, pods, answers, new LinkedHashMap<>());
+        PendingPods.Found found =
+                pending.rehearse(entering, pods, observer.begin(entering.all(), now, answers), new LinkedHashMap<>());
         if (!left.isEmpty()) {
             found = pending.rehearse(
                     entering, without(left, found.looks()), found.ignored(), new LinkedHashMap<>(found.troubles()));
         }
         for (int counted = 0; counted < COUNTS_PER_POD * found.looks().size(); counted++) {
-            Optional<Map<String, PendingPods.Look>> next = withNextCount(found);
+            Optional<Map<String, Observation>> next = withNextCount(found);
             if (next.isEmpty()) {
                 break;
             }
             found = pending.rehearse(entering, next.get(), found.ignored(), new LinkedHashMap<>(found.troubles()));
         }
-        return new WorkerObservation(
-                situation(drain.getSpec().getNodeName(), found), entering.all(), List.of(), found.looks());
+        return new WorkerObservation(situation(drain.spec().getNodeName(), found), List.of(), List.of(), found.looks());
     }
 
-    private static Map<String, PendingPods.Look> without(Set<String> left, Map<String, PendingPods.Look> all) {
-        Map<String, PendingPods.Look> looks = new LinkedHashMap<>(all);
+    private static Map<String, Observation> without(Set<String> left, Map<String, Observation> all) {
+        Map<String, Observation> looks = new LinkedHashMap<>(all);
         looks.keySet().removeAll(left);
         looks.replaceAll((name, look) -> {
-            Situation s = look.observation().situation();
+            Situation s = look.situation();
             ClusterView view = s.view();
             for (Member member :
                     left.stream().flatMap(pod -> s.view().ofPod(pod).stream()).toList()) {
                 view = view.with(member.id(), pod -> pod.on("another worker, for " + pod.name()));
             }
-            return new PendingPods.Look(look.maintenance(), look.observation().with(s.with(view)));
+            return look.with(s.with(view));
         });
         return looks;
     }
 
-    private Optional<Map<String, PendingPods.Look>> withNextCount(PendingPods.Found found) {
+    private Optional<Map<String, Observation>> withNextCount(PendingPods.Found found) {
         for (ClusterRehearsal cluster : found.clusters()) {
             Optional<WorkerRehearsal.One> stop = cluster.rehearsal().stop();
             Optional<Step.CountSlots> step = stop.flatMap(WorkerRehearsal.One::neededCount);
             if (step.isPresent()) {
-                Map<String, PendingPods.Look> looks = new LinkedHashMap<>(found.looks());
+                Map<String, Observation> looks = new LinkedHashMap<>(found.looks());
                 looks.compute(stop.get().pod(), (pod, look) -> withCount(look, step.get()));
                 return Optional.of(looks);
             }
@@ -115,10 +114,8 @@ public final class DrainSurvey {
         return Optional.empty();
     }
 
-    private PendingPods.Look withCount(PendingPods.Look look, Step.CountSlots step) {
-        Observation seen = look.observation();
-        return new PendingPods.Look(
-                look.maintenance(), seen.with(seen.situation().with(counts.add(step, seen))));
+    private Observation withCount(Observation seen, Step.CountSlots step) {
+        return seen.with(seen.situation().with(counts.add(step, seen)));
     }
 
     /** The drain has cordoned the worker. The maintenance counts as begun, so that no message says "nothing was changed". */
@@ -142,12 +139,11 @@ public final class DrainSurvey {
     }
 
     /** Returns the observation of one pod of the worker, also of one that the worker's maintenance could not read. */
-    public PendingPods.Look lookAt(String pod, NodeMaintenance drain, WorkerObservation worker, Instant now)
+    public Observation lookAt(String pod, MaintenanceRequest drain, WorkerObservation worker, Instant now)
             throws KubernetesException {
         if (worker.ahead().containsKey(pod)) {
             return worker.ahead().get(pod);
         }
-        NodeMaintenance own = Children.unsaved(drain, pod, worker.all());
-        return new PendingPods.Look(own, observer.look(own, worker.all(), true, now, answers));
+        return observer.begin(List.of(drain), now, answers).look(drain.forPod(pod), true);
     }
 }

@@ -1,11 +1,10 @@
 package dev.redismaintenance.operator.observe;
 
-import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.pod.ReschedulingVerdict;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
-import dev.redismaintenance.operator.resource.Automatic;
+import dev.redismaintenance.operator.resource.MaintenanceRequest;
 import dev.redismaintenance.plan.EvictionRecord;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Situation;
@@ -48,14 +47,14 @@ final class EvictionCandidates {
     }
 
     /** @param asked the evictions so far; no pod moves twice */
-    Choices of(NodeMaintenance resource, Collection<Situation> situations, List<EvictionRecord> asked)
+    Choices of(MaintenanceRequest resource, Collection<Situation> situations, List<EvictionRecord> asked)
             throws KubernetesException {
         Choices choices = new Choices(
                 new Choice(new TreeSet<>(), new LinkedHashMap<>()), new Choice(new TreeSet<>(), new LinkedHashMap<>()));
         Set<NodeId> seen = new HashSet<>();
         // the pods may belong to several clusters
         for (Situation s : situations) {
-            Set<NodeId> here = Set.copyOf(s.view().onMachine(resource.getSpec().getNodeName()));
+            Set<NodeId> here = Set.copyOf(s.view().onMachine(resource.spec().getNodeName()));
             if (seen.addAll(here)) {
                 for (PodsToReschedule.Need need : PodsToReschedule.of(s.view(), here, s.released())) {
                     choose(resource, need, asked, choices);
@@ -66,17 +65,17 @@ final class EvictionCandidates {
     }
 
     /** Whoever drains a Node usually replaces it, and cluster-autoscaler adds one only for a pod that is pending. */
-    private boolean expectsNewNode(NodeMaintenance resource, ReschedulingVerdict verdict) {
+    private boolean expectsNewNode(MaintenanceRequest resource, ReschedulingVerdict verdict) {
         return settings.waitsForNewNodes()
                 && verdict.fitsNewMachine()
-                && (Automatic.is(resource) || verdict.autoscaled());
+                && (resource.automatic() || verdict.autoscaled());
     }
 
     private void choose(
-            NodeMaintenance resource, PodsToReschedule.Need need, List<EvictionRecord> asked, Choices choices)
+            MaintenanceRequest resource, PodsToReschedule.Need need, List<EvictionRecord> asked, Choices choices)
             throws KubernetesException {
-        String namespace = resource.getMetadata().getNamespace();
-        String machine = resource.getSpec().getNodeName();
+        String namespace = resource.namespace();
+        String machine = resource.spec().getNodeName();
         int missing = need.count();
         List<String> fitNewNode = new ArrayList<>();
         Map<String, Trouble> troubles = new LinkedHashMap<>();

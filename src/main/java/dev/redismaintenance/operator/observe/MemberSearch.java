@@ -115,6 +115,31 @@ final class MemberSearch {
         this.routes = routes;
     }
 
+    /** Returns this search with the answer of one more pod, whose server the cluster does not know. */
+    MemberSearch including(String pod) {
+        if (!strangers.containsKey(pod)) {
+            return this;
+        }
+        MemberSearch wider = new MemberSearch(servers, executor, pods, routes, answers);
+        wider.asked.putAll(asked);
+        wider.strangers.putAll(strangers);
+        wider.borrowed.putAll(borrowed);
+        wider.asked.put(pod, wider.strangers.remove(pod));
+        return wider;
+    }
+
+    /** Sets aside the empty servers that were asked by name, and that the cluster does not know. */
+    void setAsideUnknown() {
+        if (leadsOn()) {
+            sift(pods.stream().filter(p -> report(p.name()).filter(NodeReport::alone).isPresent()).toList());
+        }
+    }
+
+    /** Returns whether a server that belongs to a cluster names one of these nodes. */
+    boolean knowsAny(Set<NodeId> ids) {
+        return leadsOn() && rows().stream().anyMatch(row -> ids.contains(row.id()));
+    }
+
     void ask(List<PodFacts> some) {
         ask(some, false);
     }
@@ -353,7 +378,7 @@ final class MemberSearch {
     }
 
     /** Returns whether the pod has not been asked yet. */
-    private boolean isNew(PodFacts pod) {
+    boolean isNew(PodFacts pod) {
         return !asked.containsKey(pod.name()) && !strangers.containsKey(pod.name()) && !borrowed.containsKey(pod.name());
     }
 

@@ -1,9 +1,7 @@
 package dev.redismaintenance.operator.observe;
 
-import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.cluster.pod.PodFacts;
-import dev.redismaintenance.operator.resource.Intent;
-import dev.redismaintenance.operator.resource.ProgressReader;
+import dev.redismaintenance.operator.resource.MaintenanceRequest;
 import dev.redismaintenance.operator.resource.ProgressRecord.Fact;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Trouble;
@@ -17,15 +15,15 @@ final class MissedSnapshot {
     private MissedSnapshot() {
     }
 
-    static Optional<Trouble> trouble(NodeMaintenance self, Optional<PodFacts> pod, SnapshotChoice choice) {
-        Optional<String> name = ProgressReader.snapshot(self);
+    static Optional<Trouble> trouble(MaintenanceRequest self, Optional<PodFacts> pod, SnapshotChoice choice) {
+        Optional<String> name = self.snapshot();
         boolean traceless = pod.isEmpty() || pod.flatMap(PodFacts::mark).isEmpty() && undecided(self);
-        boolean deletedAsTheLastStep = ProgressReader.is(self, Fact.RESTORED);
-        boolean anew = Intent.wants(self) && self.getSpec().isOverwriteSnapshot();
+        boolean deletedAsTheLastStep = self.is(Fact.RESTORED);
+        boolean anew = self.wants() && self.spec().isOverwriteSnapshot();
         boolean missed = name.isPresent() && choice.recorded().isEmpty() && choice.trouble().isEmpty() && traceless && !deletedAsTheLastStep && !anew;
         return missed ? Optional.of(new Trouble(Reason.SnapshotMissing, "the snapshot " + name.get()
                 + " of this maintenance no longer exists, nor does the maintenance label of pod "
-                + self.getSpec().getPodName() + ". Create the snapshot again, or " + (Intent.wants(self)
+                + self.pod() + ". Create the snapshot again, or " + (self.wants()
                 ? "set overwriteSnapshot: true to record the present state instead, or mode: Off with skipShardsRestore: true"
                 : "name another one in snapshotName, or set skipShardsRestore: true"))) : Optional.empty();
     }
@@ -34,8 +32,8 @@ final class MissedSnapshot {
      * It was missed before; or the operator was kept from looking in between. On the way out that may have been after its own last step, which
      * deletes the snapshot: then nothing is missed.
      */
-    private static boolean undecided(NodeMaintenance self) {
-        return ProgressReader.record(self).stalledBy().filter(reason -> reason == Reason.SnapshotMissing
-                || Intent.wants(self) && (reason == Reason.MissingPermission || reason == Reason.ApiServerRefuses)).isPresent();
+    private static boolean undecided(MaintenanceRequest self) {
+        return self.progress().stalledBy().filter(reason -> reason == Reason.SnapshotMissing
+                || self.wants() && (reason == Reason.MissingPermission || reason == Reason.ApiServerRefuses)).isPresent();
     }
 }

@@ -1,6 +1,5 @@
 package dev.redismaintenance.operator.observe;
 
-import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.node.Copies;
 import dev.redismaintenance.cluster.pod.PodFacts;
@@ -9,8 +8,7 @@ import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.cluster.view.Placement;
 import dev.redismaintenance.gate.Room;
 import dev.redismaintenance.operator.memory.ClusterMemory;
-import dev.redismaintenance.operator.resource.Intent;
-import dev.redismaintenance.operator.resource.ProgressReader;
+import dev.redismaintenance.operator.resource.MaintenanceRequest;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Request;
@@ -40,6 +38,7 @@ import java.util.stream.Collectors;
  * @param cluster   the cluster that was found
  */
 public record Observation(
+        MaintenanceRequest asked,
         Situation situation,
         Map<String, PodFacts> pods,
         Map<NodeId, Endpoint> endpoints,
@@ -53,13 +52,14 @@ public record Observation(
         ClusterMemory cluster) {
 
     /** Returns the request with the present name of the pod, which may have been recreated under another name. */
-    public Request request(NodeMaintenance resource, Instant now) {
-        Request asked = ProgressReader.request(resource, now);
-        return situation.pod().map(p -> asked.ofPod(p.name())).orElse(asked);
+    public Request request(Instant now) {
+        Request request = asked.toPlan(now);
+        return situation.pod().map(p -> request.ofPod(p.name())).orElse(request);
     }
 
     Observation with(Situation other) {
-        return new Observation(other, pods, endpoints, others, going, guests, live, wanted, copies, blocked, cluster);
+        return new Observation(
+                asked, other, pods, endpoints, others, going, guests, live, wanted, copies, blocked, cluster);
     }
 
     /** Returns the servers that have no room for an atomic migration. */
@@ -79,21 +79,22 @@ public record Observation(
     }
 
     /** Returns the refusal for {@code blocked}, unless the request can do without the snapshot or the servers. */
-    public Optional<Decision> hindrance(NodeMaintenance resource, Request request, boolean outOfPatience) {
-        return blocked.filter(b -> !canEndDespite(request, b, outOfPatience) && !neverBegun(resource))
+    public Optional<Decision> hindrance(boolean outOfPatience) {
+        return blocked.filter(b -> !canEndDespite(b, outOfPatience) && !neverBegun())
                 .map(Trouble::refusal);
     }
 
     /** Returns whether the request was withdrawn before any change. Ending it needs no server. */
-    private boolean neverBegun(NodeMaintenance resource) {
-        return !Intent.wants(resource)
+    private boolean neverBegun() {
+        return !asked.wants()
                 && situation.recorded().isEmpty()
                 && situation.mark().isEmpty()
-                && !ProgressReader.hasBegun(resource);
+                && asked.snapshot().isEmpty();
     }
 
     /** With skipShardsRestore no snapshot is needed. Invalid connection settings block for a while, because settings are still reset. */
-    private static boolean canEndDespite(Request request, Trouble blocked, boolean outOfPatience) {
-        return request.skipShardsRestore() && (blocked.reason() != Reason.ConnectionSettingsInvalid || outOfPatience);
+    private boolean canEndDespite(Trouble blocked, boolean outOfPatience) {
+        return asked.spec().isSkipShardsRestore()
+                && (blocked.reason() != Reason.ConnectionSettingsInvalid || outOfPatience);
     }
 }

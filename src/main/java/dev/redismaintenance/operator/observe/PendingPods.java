@@ -1,7 +1,7 @@
 package dev.redismaintenance.operator.observe;
 
-import dev.redismaintenance.api.Mode;
 import dev.redismaintenance.api.NodeMaintenance;
+import dev.redismaintenance.api.NodeMaintenanceSpec;
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.view.Member;
@@ -10,11 +10,9 @@ import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.PodQuery;
 import dev.redismaintenance.operator.memory.ServerAnswers;
-import dev.redismaintenance.operator.resource.Automatic;
 import dev.redismaintenance.operator.resource.Children;
-import dev.redismaintenance.operator.resource.ProgressReader;
+import dev.redismaintenance.operator.resource.MaintenanceRequest;
 import dev.redismaintenance.plan.Reason;
-import dev.redismaintenance.plan.Request;
 import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.Trouble;
 import dev.redismaintenance.plan.machine.ClusterRehearsal;
@@ -25,7 +23,6 @@ import dev.redismaintenance.plan.machine.WorkerRehearsal;
 import dev.redismaintenance.plan.machine.WorkerReturn;
 import dev.redismaintenance.plan.pod.DeletionCost;
 import dev.redismaintenance.plan.pod.ReadyCheck;
-import io.fabric8.kubernetes.client.utils.Serialization;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -51,15 +48,12 @@ public final class PendingPods {
     private final EvictionCandidates movers;
     private final Executor executor;
 
-    /** @param maintenance the resource that would be created, or as it would be when it is ended */
-    public record Look(NodeMaintenance maintenance, Observation observation) {}
-
     /** @param pods those that have no NodeMaintenance of their own yet, in the order of the rehearsals */
     record Found(
             List<String> pods,
             List<String> ignored,
             Map<String, Trouble> troubles,
-            Map<String, Look> looks,
+            Map<String, Observation> looks,
             List<ClusterRehearsal> clusters) {
         static Found unobserved(List<String> pods) {
             return new Found(pods, List.of(), Map.of(), Map.of(), List.of());
@@ -67,13 +61,13 @@ public final class PendingPods {
     }
 
     /** One maintenance of a worker at one moment. */
-    record Entering(NodeMaintenance resource, List<NodeMaintenance> all, EvictionPolicy evicting, Instant now) {
+    record Entering(MaintenanceRequest resource, List<MaintenanceRequest> all, EvictionPolicy evicting, Instant now) {
         String namespace() {
-            return resource.getMetadata().getNamespace();
+            return resource.namespace();
         }
 
         boolean isHere(PodFacts pod) {
-            return pod.kubernetesNode().equals(Optional.of(resource.getSpec().getNodeName()));
+            return pod.kubernetesNode().equals(Optional.of(resource.spec().getNodeName()));
         }
     }
 
@@ -96,21 +90,22 @@ public final class PendingPods {
                 .filter(p -> !waiting.contains(p.name()))
                 .toList();
         ServerAnswers answers = new ServerAnswers();
-        Map<String, Look> looks = new LinkedHashMap<>();
-        if (Automatic.is(e.resource())) {
+        Observer.Round round = observer.begin(e.all(), e.now(), answers);
+        Map<String, Observation> looks = new LinkedHashMap<>();
+        if (e.resource().automatic()) {
             Optional<Found> early = withoutSlowClusters(e, pods, answers, looks);
             if (early.isPresent()) {
                 return with(early.get(), waiting);
             }
         }
-        Found found = rehearse(e, pods, answers, looks);
+        Found found = rehearse(e, pods, round, looks);
         Map<String, Trouble> troubles = new LinkedHashMap<>(found.troubles());
-        troubles.putAll(lastCopies(e, pods, answers));
+        troubles.putAll(lastCopies(e, pods, round));
         return with(new Found(found.pods(), found.ignored(), troubles, found.looks(), found.clusters()), waiting);
     }
 
     /** A pod that has left the worker without a maintenance, and runs nowhere, may still have its volume there. */
-    private Map<String, Trouble> lastCopies(Entering e, List<PodFacts> pods, ServerAnswers answers)
+    private Map<String, Trouble> lastCopies(Entering e, List<PodFacts> pods, Observer.Round round)
             throws KubernetesException {
         List<PodFacts> unscheduled = pods.stream()
                 .filter(pod -> pod.kubernetesNode().isEmpty() && !pod.volumes().isEmpty())
@@ -118,11 +113,11 @@ public final class PendingPods {
                 .toList();
         Map<String, Trouble> troubles = new LinkedHashMap<>();
         for (PodFacts pod : unscheduled) {
-            Situation s = look(e, pod.name(), answers).observation().situation();
+            Situation s = look(e, pod.name(), round).situation();
             if (!s.view().blind()
                     && DeletionCost.mayHaveLastCopy(s)
                     && kubernetes.hasVolumeOn(
-                            e.namespace(), pod, e.resource().getSpec().getNodeName())) {
+                            e.namespace(), pod, e.resource().spec().getNodeName())) {
                 troubles.put(pod.name(), ReadyCheck.lastCopy(pod.name()));
             }
         }
@@ -130,15 +125,15 @@ public final class PendingPods {
     }
 
     /** @param looks the observations that exist already */
-    Found rehearse(Entering e, List<PodFacts> pods, ServerAnswers answers, Map<String, Look> looks)
+    Found rehearse(Entering e, List<PodFacts> pods, Observer.Round round, Map<String, Observation> looks)
             throws KubernetesException {
-        PodClassifier.Found found = classifier.on(e.resource(), pods, answers);
+        PodClassifier.Found found = classifier.on(e.resource(), pods, round.answers());
         Map<String, Trouble> troubles = new LinkedHashMap<>(found.troubles());
         List<String> ignored = new ArrayList<>(found.ignored());
         for (String pod :
                 Stream.concat(found.nodes().stream(), found.suspects().stream()).toList()) {
-            Look look = looks.containsKey(pod) ? looks.get(pod) : look(e, pod, answers);
-            Situation s = look.observation().situation();
+            Observation look = looks.containsKey(pod) ? looks.get(pod) : look(e, pod, round);
+            Situation s = look.situation();
             if (isOfAnotherPod(s)) {
                 looks.remove(pod);
                 ignored.add(pod);
@@ -174,15 +169,15 @@ public final class PendingPods {
 
     /** Returns the pods of the namespace, except those that have begun, and those on the worker that have not opted in. */
     private List<PodFacts> withoutMaintenance(Entering e) throws KubernetesException {
-        List<NodeMaintenance> children = Children.of(e.resource(), e.all());
+        List<MaintenanceRequest> children =
+                e.all().stream().filter(part -> part.isPartOf(e.resource())).toList();
         List<PodFacts> pods = kubernetes
-                .pods(e.namespace(), PodQuery.on(e.resource().getSpec().getNodeName()))
+                .pods(e.namespace(), PodQuery.on(e.resource().spec().getNodeName()))
                 .stream()
-                .filter(p -> children.stream()
-                        .noneMatch(c -> c.getSpec().getPodName().equals(p.name())
-                                || Children.isMarkedBy(c.getMetadata().getName(), p)))
+                .filter(p ->
+                        children.stream().noneMatch(c -> c.pod().equals(p.name()) || Children.isMarkedBy(c.name(), p)))
                 .toList();
-        if (!Automatic.is(e.resource())) {
+        if (!e.resource().automatic()) {
             return pods;
         }
         List<PodFacts> optedIn =
@@ -197,7 +192,7 @@ public final class PendingPods {
      * @param looks receives the observations if all workloads have answered
      */
     private Optional<Found> withoutSlowClusters(
-            Entering e, List<PodFacts> pods, ServerAnswers answers, Map<String, Look> looks)
+            Entering e, List<PodFacts> pods, ServerAnswers answers, Map<String, Observation> looks)
             throws KubernetesException {
         List<PodFacts> here = pods.stream()
                 .filter(p -> e.isHere(p) && p.running() && p.ip().isPresent())
@@ -208,10 +203,10 @@ public final class PendingPods {
         if (workloads.size() < 2) {
             return Optional.empty();
         }
-        ParallelReads<Map<String, Look>> reads = new ParallelReads<>(executor);
+        ParallelReads<Map<String, Observation>> reads = new ParallelReads<>(executor);
         workloads.forEach(workload -> reads.start(() -> lookAtMembers(e, workload, answers)));
         while (true) {
-            Map<String, Look> done = new LinkedHashMap<>();
+            Map<String, Observation> done = new LinkedHashMap<>();
             reads.awaitMore().forEach(done::putAll);
             if (reads.complete()) {
                 looks.putAll(done);
@@ -238,30 +233,29 @@ public final class PendingPods {
         }
     }
 
-    private Map<String, Look> lookAtMembers(Entering e, List<PodFacts> workload, ServerAnswers answers)
+    private Map<String, Observation> lookAtMembers(Entering e, List<PodFacts> workload, ServerAnswers answers)
             throws KubernetesException {
-        Map<String, Look> looks = new LinkedHashMap<>();
+        Map<String, Observation> looks = new LinkedHashMap<>();
+        Observer.Round round = observer.begin(e.all(), e.now(), answers);
         for (String pod : classifier.members(e.resource(), workload, answers)) {
-            looks.put(pod, look(e, pod, answers));
+            looks.put(pod, look(e, pod, round));
         }
-        looks.values().removeIf(look -> isOfAnotherPod(look.observation().situation()));
+        looks.values().removeIf(look -> isOfAnotherPod(look.situation()));
         return looks;
     }
 
-    private Look look(Entering e, String pod, ServerAnswers answers) throws KubernetesException {
-        NodeMaintenance child = Children.unsaved(e.resource(), pod, e.all());
-        return new Look(child, observer.look(child, e.all(), true, e.now(), answers));
+    private static Observation look(Entering e, String pod, Observer.Round round) throws KubernetesException {
+        return round.look(e.resource().forPod(pod), true);
     }
 
-    Found rehearse(Entering e, Map<String, Look> looks, List<String> ignored, Map<String, Trouble> troubles)
+    Found rehearse(Entering e, Map<String, Observation> looks, List<String> ignored, Map<String, Trouble> troubles)
             throws KubernetesException {
-        looks.forEach((pod, look) -> look.observation().blocked().ifPresent(trouble -> troubles.put(pod, trouble)));
-        Collection<List<Look>> byCluster = looks.values().stream()
-                .collect(Collectors.groupingBy(
-                        look -> look.observation().cluster().id(), LinkedHashMap::new, Collectors.toList()))
+        looks.forEach((pod, look) -> look.blocked().ifPresent(trouble -> troubles.put(pod, trouble)));
+        Collection<List<Observation>> byCluster = looks.values().stream()
+                .collect(Collectors.groupingBy(look -> look.cluster().id(), LinkedHashMap::new, Collectors.toList()))
                 .values();
         List<ClusterRehearsal> clusters = new ArrayList<>();
-        for (List<Look> cluster : byCluster) {
+        for (List<Observation> cluster : byCluster) {
             Set<String> pods = podsOf(cluster);
             if (Collections.disjoint(pods, troubles.keySet())) {
                 clusters.add(new ClusterRehearsal(pods, rehearse(e, cluster, troubles)));
@@ -278,11 +272,11 @@ public final class PendingPods {
     }
 
     /** A pod that is away is no member of the view, but its maintenance is known. */
-    private static Set<String> podsOf(List<Look> cluster) {
+    private static Set<String> podsOf(List<Observation> cluster) {
         Set<String> pods = new HashSet<>();
-        for (Look look : cluster) {
-            Situation s = look.observation().situation();
-            pods.add(look.maintenance().getSpec().getPodName());
+        for (Observation look : cluster) {
+            Situation s = look.situation();
+            pods.add(look.asked().pod());
             s.view().all().forEach(m -> m.pod().ifPresent(pod -> pods.add(pod.name())));
             s.peers().forEach(peer -> pods.add(peer.podName()));
         }
@@ -290,17 +284,16 @@ public final class PendingPods {
     }
 
     /** @param troubles receives why a pod that would have to move to another worker cannot */
-    private WorkerRehearsal rehearse(Entering e, List<Look> cluster, Map<String, Trouble> troubles)
+    private WorkerRehearsal rehearse(Entering e, List<Observation> cluster, Map<String, Trouble> troubles)
             throws KubernetesException {
         List<WorkerRehearsal.Candidate> candidates = cluster.stream()
-                .map(l -> new WorkerRehearsal.Candidate(
-                        l.observation().situation(), ProgressReader.request(l.maintenance(), e.now())))
+                .map(l -> new WorkerRehearsal.Candidate(l.situation(), l.asked().toPlan(e.now())))
                 .toList();
         WorkerRehearsal plain = WorkerRehearsal.of(candidates);
         boolean awaited =
-                Automatic.is(e.resource()) && candidates.stream().anyMatch(c -> isAwaitedByPrimary(c.situation()));
+                e.resource().automatic() && candidates.stream().anyMatch(c -> isAwaitedByPrimary(c.situation()));
         // a drain evicts the replica anyway, which can then take over instead of a spare
-        boolean borrows = Automatic.is(e.resource()) && plain.promotesSpare();
+        boolean borrows = e.resource().automatic() && plain.promotesSpare();
         if (!e.evicting().whenNeeded() || !(awaited || borrows || plain.movesSlotsOrFails())) {
             return plain;
         }
@@ -308,7 +301,7 @@ public final class PendingPods {
         EvictionCandidates.Choices choices = movers(e, candidates, refused);
         // a new worker may never come, so it counts only where nothing else helps
         Optional<WorkerRehearsal> moving = moving(candidates, choices.present(), plain)
-                .map(r -> Automatic.requestedBy(e.resource()).isPresent() ? r.movingTogether() : r)
+                .map(r -> e.resource().requestedBy().isPresent() ? r.movingTogether() : r)
                 .or(() -> refused
                         ? moving(candidates, choices.withNewNodes(), plain).filter(r -> !r.refused())
                         : Optional.empty());
@@ -363,15 +356,16 @@ public final class PendingPods {
     /** Rehearses the return, for a dry run of the end. */
     Found returning(NodeMaintenance resource, List<NodeMaintenance> all, List<WorkerPod> begun, Instant now)
             throws KubernetesException {
-        Map<String, Look> looks = new LinkedHashMap<>();
+        Map<String, Observation> looks = new LinkedHashMap<>();
         List<WorkerReturn.Candidate> order = new ArrayList<>();
-        ServerAnswers answers = new ServerAnswers();
+        Observer.Round round = observer.begin(MaintenanceRequest.of(all), now, new ServerAnswers());
         for (String pod : WorkerReturn.order(begun)) {
-            NodeMaintenance ending = ending(Children.ofPod(pod, Children.of(resource, all)), resource);
-            Observation seen = observer.look(ending, all, true, now, answers);
-            Request request = ProgressReader.request(ending, now);
-            looks.put(pod, new Look(ending, seen));
-            order.add(new WorkerReturn.Candidate(seen.situation(), request, seen.hindrance(ending, request, false)));
+            NodeMaintenance child = Children.ofPod(pod, Children.of(resource, all));
+            NodeMaintenanceSpec asked =
+                    (Children.knows(child, resource) ? child : Children.told(child, resource)).getSpec();
+            Observation seen = round.look(MaintenanceRequest.of(child, all).endingWith(asked), true);
+            looks.put(pod, seen);
+            order.add(new WorkerReturn.Candidate(seen.situation(), seen.asked().toPlan(now), seen.hindrance(false)));
         }
         return new Found(
                 List.of(),
@@ -379,15 +373,5 @@ public final class PendingPods {
                 Map.of(),
                 looks,
                 List.of(new ClusterRehearsal(looks.keySet(), WorkerReturn.of(WorkerReturn.slotsLast(order)))));
-    }
-
-    /** Returns the resource as it will be when it is ended. It is a dry run, so that nothing is asked only because of it. */
-    private static NodeMaintenance ending(NodeMaintenance child, NodeMaintenance owner) {
-        NodeMaintenance ending =
-                Children.knows(child, owner) ? Serialization.clone(child) : Children.told(child, owner);
-        ending.getMetadata().setDeletionTimestamp(null);
-        ending.getSpec().setMode(Mode.Off);
-        ending.getSpec().setDryRun(true);
-        return ending;
     }
 }

@@ -1,7 +1,6 @@
 package dev.redismaintenance.operator.observe;
 
 import dev.redismaintenance.api.ConnectionSpec;
-import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.node.NodeReport;
@@ -18,8 +17,7 @@ import dev.redismaintenance.operator.connect.ConnectionDiagnosis;
 import dev.redismaintenance.operator.connect.FoundPasswords;
 import dev.redismaintenance.operator.connect.UnlistedPod;
 import dev.redismaintenance.operator.memory.ServerAnswers;
-import dev.redismaintenance.operator.resource.Automatic;
-import dev.redismaintenance.operator.resource.ProgressReader;
+import dev.redismaintenance.operator.resource.MaintenanceRequest;
 import dev.redismaintenance.operator.resource.ProgressRecord.Fact;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Trouble;
@@ -158,7 +156,7 @@ public final class PodClassifier {
     }
 
     /** Returns those of the running pods whose servers answer as members of a cluster. */
-    List<String> members(NodeMaintenance resource, List<PodFacts> pods, ServerAnswers round)
+    List<String> members(MaintenanceRequest resource, List<PodFacts> pods, ServerAnswers round)
             throws KubernetesException {
         return ask(resource, pods, round).stream()
                 .filter(Answer::member)
@@ -166,8 +164,8 @@ public final class PodClassifier {
                 .toList();
     }
 
-    Found on(NodeMaintenance resource, List<PodFacts> pods, ServerAnswers round) throws KubernetesException {
-        String worker = resource.getSpec().getNodeName();
+    Found on(MaintenanceRequest resource, List<PodFacts> pods, ServerAnswers round) throws KubernetesException {
+        String worker = resource.spec().getNodeName();
         List<PodFacts> here = pods.stream()
                 .filter(p -> p.running()
                         && p.ip().isPresent()
@@ -218,8 +216,8 @@ public final class PodClassifier {
             if (troubles.containsKey(a.pod().name()) && !ofKnownCluster(a.pod(), all)) {
                 unlisted(resource, a, all, found);
             }
-            if (a.stopped() && Automatic.requestedBy(resource).isPresent()) {
-                String namespace = resource.getMetadata().getNamespace();
+            if (a.stopped() && resource.requestedBy().isPresent()) {
+                String namespace = resource.namespace();
                 troubles.computeIfPresent(a.pod().name(), (pod, trouble) -> UnlistedPod.stopped(trouble, namespace, pod));
             }
         }
@@ -244,12 +242,12 @@ public final class PodClassifier {
     }
 
     /** Handles a pod that cannot be read and that no known cluster lists. Unreadable pods of its controller may be its cluster. */
-    private void unlisted(NodeMaintenance resource, Answer answer, List<Answer> all, Found found)
+    private void unlisted(MaintenanceRequest resource, Answer answer, List<Answer> all, Found found)
             throws KubernetesException {
         PodFacts pod = answer.pod();
         boolean single =
                 isSingle(pod, all.stream().filter(a -> a.trouble().isPresent()).map(Answer::pod));
-        boolean optedIn = Automatic.is(resource) && kubernetes.hasOptedIn(resource.getMetadata().getNamespace(), pod);
+        boolean optedIn = resource.automatic() && kubernetes.hasOptedIn(resource.namespace(), pod);
         if (pod.reach().ignored() && optedIn) {
             found.troubles().compute(pod.name(), (name, trouble) -> UnlistedPod.optedIn(trouble));
         } else if (pod.reach().ignored() && single) {
@@ -267,7 +265,7 @@ public final class PodClassifier {
     }
 
     /** Sorts the silent pods by what the other servers say of them. */
-    private static void judge(List<Answer> silent, List<Answer> all, NodeMaintenance resource, Found found) {
+    private static void judge(List<Answer> silent, List<Answer> all, MaintenanceRequest resource, Found found) {
         Set<String> named = named(all);
         Set<String> failed = rows(all)
                 .filter(NodeRow::failed)
@@ -281,10 +279,10 @@ public final class PodClassifier {
                 .toList();
         boolean complete = accountedFor(all);
         // a manual maintenance has judged all pods before it began; an automatic one begins cluster by cluster
-        boolean judged = ProgressReader.is(resource, Fact.CLOSED) && !Automatic.is(resource);
+        boolean judged = resource.is(Fact.CLOSED) && !resource.automatic();
         for (Answer a : silent) {
             String pod = a.pod().name();
-            boolean another = (a.closed() || ProgressReader.is(resource, Fact.CLOSED)) && another(a.pod(), all);
+            boolean another = (a.closed() || resource.is(Fact.CLOSED)) && another(a.pod(), all);
             if (named.stream().anyMatch(a.pod()::at)
                     || named.contains(pod)
                     || !another && failed.stream().anyMatch(a.pod()::at)) {
@@ -304,7 +302,7 @@ public final class PodClassifier {
                                                         ? "no cluster node of the namespace answers"
                                                         : "servers of other pods do not answer all questions either")
                                                 + refusalOfAlike(a.pod(), all).orElse(a.blame())));
-            } else if (!judged && ofSilentCluster(a, all, Automatic.is(resource))) {
+            } else if (!judged && ofSilentCluster(a, all, resource.automatic())) {
                 String why = "it does not answer, nor do other pods like it, so they may form a cluster";
                 found.troubles().put(pod, new Trouble(Reason.NodeUnreachable, why + a.blame()));
             } else if (a.lost() && !judged) {
@@ -325,12 +323,12 @@ public final class PodClassifier {
      * A silent server may be a node that announces an address of no pod, even if its controller has no other pod. It is not ignored while
      * such a node, with slots, has not answered.
      */
-    private static void doubt(List<Answer> silent, List<Answer> all, NodeMaintenance resource, Found found) {
+    private static void doubt(List<Answer> silent, List<Answer> all, MaintenanceRequest resource, Found found) {
         Set<NodeId> answered = all.stream().flatMap(a -> a.report().stream()).map(NodeReport::id).collect(Collectors.toSet());
         boolean missing = rows(all)
                 .filter(row -> !row.slots().isEmpty() && !answered.contains(row.id()))
                 .anyMatch(row -> all.stream().noneMatch(a -> SilentPod.names(row, a.pod())));
-        boolean judged = ProgressReader.is(resource, Fact.CLOSED) && !Automatic.is(resource);
+        boolean judged = resource.is(Fact.CLOSED) && !resource.automatic();
         for (Answer a : silent) {
             boolean server = !a.pod().reach().ignored() && all.stream().anyMatch(other -> other.member() && alike(a.pod(), other.pod()));
             if (missing && server && !judged && !a.hasNothingToLose() && found.ignored().remove(a.pod().name())) {
@@ -380,7 +378,7 @@ public final class PodClassifier {
      * Returns more pods on other workers that may name a silent one. Servers that do not look like it are not among the pods that were
      * asked: all pods are candidates if no server has answered, and otherwise those of a StatefulSet whose pod here is not ready.
      */
-    private List<PodFacts> unrecognised(NodeMaintenance resource, List<Answer> silent, List<Answer> answers)
+    private List<PodFacts> unrecognised(MaintenanceRequest resource, List<Answer> silent, List<Answer> answers)
             throws KubernetesException {
         PodQuery query =
                 answers.stream().noneMatch(a -> a.member() || a.trouble().isPresent())
@@ -394,11 +392,11 @@ public final class PodClassifier {
             return List.of();
         }
         Set<String> asked = answers.stream().map(a -> a.pod().name()).collect(Collectors.toSet());
-        List<PodFacts> more = kubernetes.pods(resource.getMetadata().getNamespace(), query);
+        List<PodFacts> more = kubernetes.pods(resource.namespace(), query);
         return more.stream()
                 .filter(p -> p.running() && p.ip().isPresent() && !asked.contains(p.name()))
                 .filter(p -> p.kubernetesNode()
-                        .filter(resource.getSpec().getNodeName()::equals)
+                        .filter(resource.spec().getNodeName()::equals)
                         .isEmpty())
                 .toList();
     }
@@ -460,10 +458,10 @@ public final class PodClassifier {
         return names;
     }
 
-    private List<Answer> ask(NodeMaintenance resource, List<PodFacts> pods, ServerAnswers round)
+    private List<Answer> ask(MaintenanceRequest resource, List<PodFacts> pods, ServerAnswers round)
             throws KubernetesException {
         Optional<ConnectionSpec> requested =
-                Optional.ofNullable(resource.getSpec().getConnection());
+                Optional.ofNullable(resource.spec().getConnection());
         List<Answer> answers = ask(resource, requested, pods, round);
         if (requested.map(ConnectionSpec::getPort).isEmpty()) {
             return answers;
@@ -476,16 +474,16 @@ public final class PodClassifier {
     }
 
     private List<Answer> ask(
-            NodeMaintenance resource, Optional<ConnectionSpec> requested, List<PodFacts> pods, ServerAnswers round)
+            MaintenanceRequest resource, Optional<ConnectionSpec> requested, List<PodFacts> pods, ServerAnswers round)
             throws KubernetesException {
         List<ClusterDiscovery.Reply> replies =
-                discovery.askEach(resource.getMetadata().getNamespace(), requested, pods, round);
+                discovery.askEach(resource.namespace(), requested, pods, round);
         return IntStream.range(0, pods.size())
                 .mapToObj(i -> answer(resource, pods.get(i), replies.get(i)))
                 .toList();
     }
 
-    private Answer answer(NodeMaintenance resource, PodFacts pod, ClusterDiscovery.Reply reply) {
+    private Answer answer(MaintenanceRequest resource, PodFacts pod, ClusterDiscovery.Reply reply) {
         if (reply instanceof ClusterDiscovery.Reply.Failure failure) {
             return unanswered(resource, pod, failure.chosen(), failure.cause());
         }
@@ -495,21 +493,21 @@ public final class PodClassifier {
     }
 
     /** Hints cost a call to the API server, so they are read only for a pod that may stop the maintenance. */
-    private PodHints hints(NodeMaintenance resource, PodFacts pod, ServerException e) {
+    private PodHints hints(MaintenanceRequest resource, PodFacts pod, ServerException e) {
         if (FoundPasswords.explains(e)
                 || pod.reach().ignored()
-                || !pod.kubernetesNode().equals(Optional.of(resource.getSpec().getNodeName()))) {
+                || !pod.kubernetesNode().equals(Optional.of(resource.spec().getNodeName()))) {
             return PodHints.NONE;
         }
         try {
-            return kubernetes.hints(resource.getMetadata().getNamespace(), pod.name());
+            return kubernetes.hints(resource.namespace(), pod.name());
         } catch (KubernetesException unread) {
             LOG.debug("the message about pod {} has no hint: {}", pod.name(), unread.getMessage());
             return PodHints.NONE;
         }
     }
 
-    private Answer unanswered(NodeMaintenance resource, PodFacts pod, ConnectionChoice chosen, ServerException e) {
+    private Answer unanswered(MaintenanceRequest resource, PodFacts pod, ConnectionChoice chosen, ServerException e) {
         return switch (e.kind()) {
             case NotClusterMode, NotRedis, Sentinel -> chosen.showsNoClusterNode(pod, e)
                     ? Answer.of(pod, Silence.NO_SERVER, "")

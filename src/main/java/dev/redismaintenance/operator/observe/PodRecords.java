@@ -1,19 +1,19 @@
 package dev.redismaintenance.operator.observe;
 
-import dev.redismaintenance.api.NodeMaintenance;
+import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.pod.Mark;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.view.Placement;
 import dev.redismaintenance.cluster.view.PodRecord;
 import dev.redismaintenance.operator.resource.Children;
-import dev.redismaintenance.operator.resource.EarlierStatus;
-import dev.redismaintenance.operator.resource.Intent;
-import dev.redismaintenance.operator.resource.PresenceReader;
-import dev.redismaintenance.operator.resource.ProgressReader;
+import dev.redismaintenance.operator.resource.MaintenanceRequest;
 import dev.redismaintenance.operator.resource.ProgressRecord.Fact;
+import dev.redismaintenance.operator.resource.ProgressRecord.Text;
 import dev.redismaintenance.plan.Admission;
 import dev.redismaintenance.plan.Presence;
+import dev.redismaintenance.plan.Scope;
 import dev.redismaintenance.plan.Stage;
+import dev.redismaintenance.snapshot.NodeLocator;
 import dev.redismaintenance.snapshot.Snapshot;
 import dev.redismaintenance.snapshot.SnapshotMap;
 import java.util.Comparator;
@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -42,17 +43,17 @@ public final class PodRecords {
             .thenComparing(s -> s.placement().map(Placement::currentEpoch).orElse(0L))
             .thenComparing(Snapshot::name);
 
-    private final List<NodeMaintenance> all;
+    private final List<MaintenanceRequest> all;
     private final List<Snapshot> snapshots;
     private final Map<String, PodFacts> pods;
-    private final Map<String, NodeMaintenance> byUid = new HashMap<>();
+    private final Map<String, MaintenanceRequest> byUid = new HashMap<>();
     private final Map<String, Optional<LiveSnapshot>> byPod = new HashMap<>();
 
-    public PodRecords(List<NodeMaintenance> all, List<Snapshot> snapshots, Map<String, PodFacts> pods) {
+    public PodRecords(List<MaintenanceRequest> all, List<Snapshot> snapshots, Map<String, PodFacts> pods) {
         this.all = all;
         this.snapshots = snapshots.stream().sorted(OLDEST_FIRST).toList();
         this.pods = pods;
-        all.stream().filter(m -> !Intent.hasNodeName(m)).forEach(m -> byUid.put(uid(m), m));
+        all.stream().filter(m -> !m.isOfWorker()).forEach(m -> byUid.put(m.uid(), m));
     }
 
     Optional<LiveSnapshot> ofPod(String pod) {
@@ -69,26 +70,26 @@ public final class PodRecords {
     }
 
     /** Returns the snapshot with which the request works. */
-    Optional<LiveSnapshot> of(NodeMaintenance m) {
-        return ofPod(podName(m))
-                .filter(live -> live.keptOut() || live.record().of(uid(m)).isPresent());
+    Optional<LiveSnapshot> of(MaintenanceRequest m) {
+        return ofPod(m.pod())
+                .filter(live -> live.keptOut() || live.record().of(m.uid()).isPresent());
     }
 
     /** Returns whether the pod has a snapshot, and the request has not been admitted to it. */
-    boolean awaitsAdmission(NodeMaintenance m) {
-        return ofPod(podName(m)).isPresent() && of(m).isEmpty();
+    boolean awaitsAdmission(MaintenanceRequest m) {
+        return ofPod(m.pod()).isPresent() && of(m).isEmpty();
     }
 
-    Admission admission(NodeMaintenance m) {
+    Admission admission(MaintenanceRequest m) {
         Optional<PodRecord> record = of(m).map(LiveSnapshot::record);
-        Optional<PodRecord.Entry> own = record.flatMap(found -> found.of(uid(m)));
+        Optional<PodRecord.Entry> own = record.flatMap(found -> found.of(m.uid()));
         boolean visits = own.filter(PodRecord.Entry::visits).isPresent();
         // skipShardsRestore is the way out of a restore that has stalled, so it ends the other restores too
-        boolean endsAll = m.getSpec().isSkipShardsRestore() && !visits;
+        boolean endsAll = m.spec().isSkipShardsRestore() && !visits;
         boolean shared = record.stream()
-                .flatMap(found -> found.without(uid(m)).requests().stream())
+                .flatMap(found -> found.without(m.uid()).requests().stream())
                 .map(entry -> byUid.get(entry.uid()))
-                .anyMatch(other -> Intent.wants(other) || !(endsAll || Intent.dryRun(other)));
+                .anyMatch(other -> other.wants() || !(endsAll || other.dryRun()));
         Optional<String> worker =
                 own.map(PodRecord.Entry::worker).orElseGet(() -> of(m).flatMap(live -> workerOf(m, live.snapshot())));
         return new Admission(
@@ -99,21 +100,36 @@ public final class PodRecords {
                 shared);
     }
 
-    Presence presence(NodeMaintenance m) {
-        return of(m).map(live -> presence(m, live.snapshot(), live.record()))
-                .orElseGet(() -> PresenceReader.of(m, all, pod(m), false));
+    Presence presence(MaintenanceRequest m) {
+        return of(m).map(live -> presence(m, live.snapshot(), live.record())).orElseGet(() -> presence(m, false));
     }
 
-    private Presence presence(NodeMaintenance m, Snapshot snapshot, PodRecord record) {
+    private Presence presence(MaintenanceRequest m, Snapshot snapshot, PodRecord record) {
         boolean superseded =
-                record.of(uid(m)).filter(PodRecord.Entry::superseded).isPresent();
-        return PresenceReader.of(m, all, pod(m), !snapshot.transfers().isEmpty() && !superseded);
+                record.of(m.uid()).filter(PodRecord.Entry::superseded).isPresent();
+        return presence(m, !snapshot.transfers().isEmpty() && !superseded);
+    }
+
+    /** A pod whose slots have moved stays closed, because they would have to move twice more if it went home. */
+    private Presence presence(MaintenanceRequest m, boolean slotsMoved) {
+        if (m.owner().isEmpty() || m.scope() != Scope.PART || slotsMoved) {
+            return Presence.HERE;
+        }
+        Optional<String> worker = pod(m).flatMap(PodFacts::kubernetesNode);
+        boolean elsewhere = worker.isPresent() && !worker.equals(m.worker());
+        if (elsewhere
+                && m.wants()
+                && m.root().state().goingHome().contains(pod(m).orElseThrow().uid())) {
+            return Presence.GOING_HOME;
+        }
+        // a pod that is evicted again, or has come home to a worker in service, need not be closed on the way
+        boolean stillAway = m.is(Fact.LEFT) && (worker.isEmpty() || (!m.root().wants() && m.wants()));
+        return elsewhere || stillAway ? Presence.AWAY : Presence.HERE;
     }
 
     /** Returns whether the pod has left the worker of this maintenance, which has not closed it for its return. */
-    boolean servesElsewhere(NodeMaintenance m) {
-        boolean closed = pod(m).filter(pod ->
-                        pod.closed() && Children.isMarkedBy(m.getMetadata().getName(), pod))
+    boolean servesElsewhere(MaintenanceRequest m) {
+        boolean closed = pod(m).filter(pod -> pod.closed() && Children.isMarkedBy(m.name(), pod))
                 .isPresent();
         Presence presence = presence(m);
         return presence == Presence.AWAY || (presence == Presence.GOING_HOME && !closed);
@@ -147,38 +163,38 @@ public final class PodRecords {
                 || stored.requests().stream().anyMatch(entry -> keepsOut(byUid.get(entry.uid()), snapshot, stored));
         Stream<PodRecord.Entry> joining = all.stream()
                 .filter(m -> keptOut
-                        && pod.equals(podName(m))
-                        && ProgressReader.holds(m)
-                        && stored.of(uid(m)).isEmpty())
+                        && pod.equals(m.pod())
+                        && m.holds()
+                        && stored.of(m.uid()).isEmpty())
                 .filter(m -> surplus.stream()
-                        .allMatch(other -> other.record().of(uid(m)).isEmpty()))
-                .map(m -> PodRecord.Entry.on(uid(m), workerOf(m, snapshot)));
+                        .allMatch(other -> other.record().of(m.uid()).isEmpty()))
+                .map(m -> PodRecord.Entry.on(m.uid(), workerOf(m, snapshot)));
         PodRecord record =
                 new PodRecord(Stream.concat(stored.requests().stream(), joining).toList(), stored.replaces());
         return new LiveSnapshot(snapshot, record, surplus, keptOut);
     }
 
-    private boolean keepsOut(NodeMaintenance m, Snapshot snapshot, PodRecord record) {
-        boolean serves = !Intent.wants(m)
+    private boolean keepsOut(MaintenanceRequest m, Snapshot snapshot, PodRecord record) {
+        boolean serves = !m.wants()
                 && pod(m).flatMap(PodFacts::mark).isEmpty()
-                && (ProgressReader.is(m, Fact.RESTORED) || ProgressReader.of(m) == Stage.POSTPONED);
+                && (m.is(Fact.RESTORED) || m.stage() == Stage.POSTPONED);
         return !serves && presence(m, snapshot, record) == Presence.HERE;
     }
 
     /** Returns the requests of the snapshot that still exist. Earlier versions noted a joined snapshot only at the request. */
     private List<PodRecord.Entry> requests(Snapshot snapshot) {
         Stream<PodRecord.Entry> joined = all.stream()
-                .filter(m -> !snapshot.isFor(uid(m))
-                        && (Intent.wants(m) || snapshot.record().requests().isEmpty()))
-                .filter(m -> Intent.wants(m) || !m.getSpec().getSnapshotName().equals(snapshot.name()))
-                .filter(m -> ProgressReader.snapshot(m).equals(Optional.of(snapshot.name())))
+                .filter(m -> !snapshot.isFor(m.uid())
+                        && (m.wants() || snapshot.record().requests().isEmpty()))
+                .filter(m -> m.wants() || !m.spec().getSnapshotName().equals(snapshot.name()))
+                .filter(m -> m.snapshot().equals(Optional.of(snapshot.name())))
                 .map(m -> PodRecord.Entry.on(
-                        uid(m), EarlierStatus.lastWorker(m, pod(m)).or(() -> workerOf(m, snapshot))));
+                        m.uid(), m.progress().get(Text.LAST_WORKER).or(() -> workerOf(m, snapshot))));
         return Stream.concat(snapshot.requests().stream().filter(entry -> byUid.containsKey(entry.uid())), joined)
                 .toList();
     }
 
-    private Optional<String> workerOf(NodeMaintenance m, Snapshot snapshot) {
+    private Optional<String> workerOf(MaintenanceRequest m, Snapshot snapshot) {
         return pod(m).flatMap(PodFacts::kubernetesNode)
                 .or(() -> snapshot.placement().flatMap(Placement::machine));
     }
@@ -195,15 +211,27 @@ public final class PodRecords {
                 .orElseGet(() -> snapshot.podLabel().equals(SnapshotMap.podLabel(pod)));
     }
 
-    private Optional<PodFacts> pod(NodeMaintenance m) {
-        return Optional.ofNullable(pods.get(podName(m)));
+    private Optional<PodFacts> pod(MaintenanceRequest m) {
+        return Optional.ofNullable(pods.get(m.pod()));
     }
 
-    private static String podName(NodeMaintenance m) {
-        return m.getSpec().getPodName();
+    /** Returns the pod that the request names; once it has begun, the pod in which its node is now. */
+    Optional<PodFacts> podOf(MaintenanceRequest m, Function<String, Optional<NodeId>> answers) {
+        Optional<Snapshot> begun =
+                of(m).map(LiveSnapshot::snapshot).filter(s -> s.placement().isPresent());
+        return begun.isPresent() ? NodeLocator.of(begun.get(), pods.values(), answers) : pod(m);
     }
 
-    private static String uid(NodeMaintenance m) {
-        return m.getMetadata().getUid();
+    /** Returns the nodes of the cluster as the request's snapshot has them. */
+    Set<NodeId> recordedNodes(MaintenanceRequest m) {
+        return ofPod(m.pod())
+                .flatMap(live -> live.snapshot().placement())
+                .map(p -> p.positions().keySet())
+                .orElse(Set.of());
+    }
+
+    /** Returns all snapshots of the namespace, also those that are left over. */
+    List<Snapshot> snapshots() {
+        return snapshots;
     }
 }

@@ -10,6 +10,7 @@ import dev.redismaintenance.cluster.view.Probe;
 import dev.redismaintenance.kubernetes.PodHints;
 import dev.redismaintenance.operator.connect.ConnectionChoice;
 import dev.redismaintenance.operator.connect.ConnectionDiagnosis;
+import dev.redismaintenance.operator.resource.MaintenanceRequest;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Trouble;
 import dev.redismaintenance.server.ServerException;
@@ -123,5 +124,15 @@ record ReadFailure(
 
     private static boolean runs(PodFacts pod) {
         return pod.running() && pod.ip().isPresent();
+    }
+
+    /** Returns whether only other nodes can tell what the pod is. A server that refuses the operator may be a replica, and need not be held. */
+    static boolean needsWitnesses(
+            MaintenanceRequest request, PodFacts pod, MemberSearch members, ConnectionChoice chosen) {
+        return members.isSilent(pod)
+                || (request.requestedBy().isPresent()
+                        && members.error(pod.name())
+                                .filter(e -> !chosen.showsNoClusterNode(pod, e))
+                                .isPresent());
     }
 }

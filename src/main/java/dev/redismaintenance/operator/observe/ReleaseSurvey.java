@@ -1,11 +1,9 @@
 package dev.redismaintenance.operator.observe;
 
-import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.operator.memory.ServerAnswers;
-import dev.redismaintenance.operator.resource.Children;
-import dev.redismaintenance.operator.resource.Intent;
+import dev.redismaintenance.operator.resource.MaintenanceRequest;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.TargetNode;
@@ -17,30 +15,24 @@ import java.util.Optional;
 /** Observes a pod for the decision about its release, also if only its worker has a NodeMaintenance. */
 public record ReleaseSurvey(Kubernetes kubernetes, Observer observer, PodClassifier classifier) {
 
-    /** @param maintenance that of the pod, or that of its worker */
-    public PendingPods.Look look(
-            NodeMaintenance maintenance, String pod, List<NodeMaintenance> all, Instant now, ServerAnswers answers)
+    /** @param asked the request of the pod, or that of its worker */
+    public Observation look(
+            MaintenanceRequest asked, String pod, List<MaintenanceRequest> all, Instant now, ServerAnswers answers)
             throws KubernetesException {
-        if (!Intent.hasNodeName(maintenance)) {
-            return new PendingPods.Look(maintenance, observer.look(maintenance, all, false, now, answers));
-        }
-        NodeMaintenance own = Children.unsaved(maintenance, pod, all);
-        Observation seen = observer.look(own, all, false, now, answers);
+        Observation seen =
+                observer.begin(all, now, answers).look(asked.isOfWorker() ? asked.forPod(pod) : asked, false);
         Situation s = seen.situation();
-        if (s.target().isPresent() || !isIgnored(maintenance, pod, s, answers)) {
-            return new PendingPods.Look(own, seen);
+        if (!asked.isOfWorker() || s.target().isPresent() || !isIgnored(asked, pod, s, answers)) {
+            return seen;
         }
         Trouble noNode = new Trouble(Reason.NotAClusterMember, "pod " + pod + " is no cluster node");
-        return new PendingPods.Look(
-                own,
-                seen.with(s.with(new TargetNode(
-                        s.pod(), s.node(), Optional.of(noNode), s.subject().machine()))));
+        return seen.with(s.with(new TargetNode(
+                s.pod(), s.node(), Optional.of(noNode), s.subject().machine())));
     }
 
-    private boolean isIgnored(NodeMaintenance worker, String pod, Situation s, ServerAnswers answers)
+    private boolean isIgnored(MaintenanceRequest worker, String pod, Situation s, ServerAnswers answers)
             throws KubernetesException {
-        PodClassifier.Found found =
-                classifier.on(worker, kubernetes.pods(worker.getMetadata().getNamespace()), answers);
+        PodClassifier.Found found = classifier.on(worker, kubernetes.pods(worker.namespace()), answers);
         return found.ignored().contains(pod) || (found.suspects().contains(pod) && SilentPod.isRuledOut(s));
     }
 }

@@ -1,11 +1,9 @@
 package dev.redismaintenance.operator.observe;
 
-import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.cluster.view.Placement;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
-import dev.redismaintenance.operator.resource.Intent;
-import dev.redismaintenance.operator.resource.ProgressReader;
+import dev.redismaintenance.operator.resource.MaintenanceRequest;
 import dev.redismaintenance.plan.pod.WantedSnapshot;
 import dev.redismaintenance.snapshot.Snapshot;
 import dev.redismaintenance.snapshot.SnapshotMap;
@@ -33,15 +31,15 @@ final class RequestedSnapshots {
     }
 
     /** Empty where none is asked for. */
-    Optional<WantedSnapshot> look(NodeMaintenance self, List<NodeMaintenance> all) throws KubernetesException {
-        String name = self.getSpec().getTakeSnapshot();
-        if (name.isEmpty() || Intent.wants(self) || self.getMetadata().getDeletionTimestamp() != null) {
+    Optional<WantedSnapshot> look(MaintenanceRequest self, List<MaintenanceRequest> all) throws KubernetesException {
+        String name = self.spec().getTakeSnapshot();
+        if (name.isEmpty() || self.wants() || self.state().deleted()) {
             return Optional.empty();
         }
-        String namespace = self.getMetadata().getNamespace();
+        String namespace = self.namespace();
         Optional<Snapshot> found = kubernetes.snapshot(namespace, name);
         Optional<String> surplus = kept > 0 && found.filter(Snapshot::requested).isPresent()
-                ? surplus(self.getSpec().getPodName(), kubernetes.requestedSnapshots(namespace), named(all)) : Optional.empty();
+                ? surplus(self.pod(), kubernetes.requestedSnapshots(namespace), named(all)) : Optional.empty();
         return Optional.of(new WantedSnapshot(name, found.flatMap(Snapshot::placement), found.flatMap(RequestedSnapshots::taken), surplus));
     }
 
@@ -61,10 +59,10 @@ final class RequestedSnapshots {
         return free.size() > kept ? Optional.of(free.get(0).name()) : Optional.empty();
     }
 
-    private static Set<String> named(List<NodeMaintenance> all) {
+    private static Set<String> named(List<MaintenanceRequest> all) {
         Set<String> names = new HashSet<>();
-        all.forEach(m -> Stream.of(Optional.of(m.getSpec().getTakeSnapshot()), Optional.of(m.getSpec().getSnapshotName()),
-                ProgressReader.snapshot(m)).flatMap(Optional::stream).forEach(names::add));
+        all.forEach(m -> Stream.of(Optional.of(m.spec().getTakeSnapshot()), Optional.of(m.spec().getSnapshotName()),
+                m.snapshot()).flatMap(Optional::stream).forEach(names::add));
         return names;
     }
 }

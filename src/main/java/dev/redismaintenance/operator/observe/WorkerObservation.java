@@ -15,7 +15,7 @@ public record WorkerObservation(
         WorkerSituation situation,
         List<NodeMaintenance> all,
         List<NodeMaintenance> children,
-        Map<String, PendingPods.Look> ahead) {
+        Map<String, Observation> ahead) {
     public WorkerObservation with(WorkerSituation other) {
         return new WorkerObservation(other, all, children, ahead);
     }

@@ -14,7 +14,7 @@ import dev.redismaintenance.operator.resource.Automatic;
 import dev.redismaintenance.operator.resource.Children;
 import dev.redismaintenance.operator.resource.EvictionNotes;
 import dev.redismaintenance.operator.resource.Intent;
-import dev.redismaintenance.operator.resource.PresenceReader;
+import dev.redismaintenance.operator.resource.MaintenanceRequest;
 import dev.redismaintenance.operator.resource.ProgressReader;
 import dev.redismaintenance.operator.resource.ProgressRecord;
 import dev.redismaintenance.operator.resource.ProgressRecord.Fact;
@@ -101,7 +101,11 @@ public final class WorkerObserver {
                     ? pending.returning(resource, all, parts, now)
                     : PendingPods.Found.unobserved(List.of());
         } else {
-            coming = entering(new PendingPods.Entering(resource, all, evictions, now), parts, cordon.isPresent());
+            coming = entering(
+                    new PendingPods.Entering(
+                            MaintenanceRequest.of(resource, all), MaintenanceRequest.of(all), evictions, now),
+                    parts,
+                    cordon.isPresent());
         }
         ProgressRecord progress = ProgressReader.record(resource);
         boolean closed = progress.is(Fact.CLOSED);
@@ -130,8 +134,8 @@ public final class WorkerObserver {
 
     private PendingPods.Found entering(PendingPods.Entering e, List<WorkerPod> parts, boolean workerExists)
             throws KubernetesException {
-        String worker = e.resource().getSpec().getNodeName();
-        List<String> known = ProgressReader.record(e.resource()).pending().stream()
+        String worker = e.resource().spec().getNodeName();
+        List<String> known = e.resource().progress().pending().stream()
                 .filter(pod -> parts.stream().noneMatch(p -> p.pod().equals(pod)))
                 .toList();
         KnownClusters clusters = memory.of(e.namespace()).clusters();
@@ -145,7 +149,7 @@ public final class WorkerObserver {
         List<WorkerPod> underWay = parts.stream()
                 .filter(p -> !p.stage().servesNothing() && !p.hasLeft(worker))
                 .toList();
-        boolean needless = Intent.dryRun(e.resource())
+        boolean needless = e.resource().dryRun()
                 ? !underWay.isEmpty()
                 : waiting.size() == known.size() && underWay.stream().anyMatch(p -> p.stage() == Stage.ENTERING);
         return needless || !workerExists ? PendingPods.Found.unobserved(known) : pending.entering(e, waiting);
@@ -185,7 +189,7 @@ public final class WorkerObserver {
                 ProgressReader.record(child).stalledBy(),
                 StatusQuote.message(child),
                 Children.scope(child) == Scope.MOVE,
-                PresenceReader.serves(child),
+                ProgressReader.is(child, Fact.SERVES),
                 visits,
                 Optional.ofNullable(located.get(pod)));
         WorkerPod known = part.apply(Children.knows(child, owner));

@@ -88,9 +88,7 @@ final class ClientReport {
         Stream<Effect> foreseen = seen.situation().rehearsed().stream()
                 .filter(pod -> Intent.dryRun(resource) && seen.ahead().containsKey(pod.pod()))
                 .flatMap(pod -> ClientEffects.foreseen(
-                        seen.ahead().get(pod.pod()).observation().situation(),
-                        pod.rehearsal().last(),
-                        Intent.wants(resource))
+                        seen.ahead().get(pod.pod()).situation(), pod.rehearsal().last(), Intent.wants(resource))
                         .stream());
         affected(
                 conditions,

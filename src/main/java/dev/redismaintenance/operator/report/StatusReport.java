@@ -31,7 +31,7 @@ import dev.redismaintenance.operator.resource.EarlierStatus;
 import dev.redismaintenance.operator.resource.FieldAuthor;
 import dev.redismaintenance.operator.resource.Finding;
 import dev.redismaintenance.operator.resource.Intent;
-import dev.redismaintenance.operator.resource.ProgressReader;
+import dev.redismaintenance.operator.resource.MaintenanceRequest;
 import dev.redismaintenance.operator.resource.Reported;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Reason;
@@ -140,7 +140,7 @@ public final class StatusReport {
         Optional<String> since = since();
         since.ifPresent(this::overdue);
         if (entering && !s.hasLeft()) {
-            RiskReport.entering(conditions, s, ProgressReader.request(resource, now), decision, rehearsal);
+            RiskReport.entering(conditions, s, MaintenanceRequest.of(resource, List.of()).toPlan(now), decision, rehearsal);
         } else if (!entering) {
             RiskReport.leaving(conditions, s, decision);
         }
@@ -345,7 +345,8 @@ public final class StatusReport {
 
     private void shardsMigrated() {
         Optional<Member> node = s.target();
-        Optional<Instant> promoted = entering ? Promotion.since(s, ProgressReader.request(resource, now)) : Optional.empty();
+        Optional<Instant> promoted = entering ? Promotion.since(s, MaintenanceRequest.of(resource, List.of()).toPlan(now))
+                : Optional.empty();
         if (node.isEmpty()) {
             conditions.add(ConditionType.ShardsMigrated, Unknown, Finding.NodeUnknown, Finding.NodeUnknown.sentence());
         } else if (promoted.isPresent()) {

@@ -252,13 +252,13 @@ public final class WorkerReport {
         NodeStatus node = new NodeStatus();
         node.setPodName(pod);
         node.setKubernetesNode(s.kubernetesNode());
-        Optional<Member> member = Optional.ofNullable(seen.ahead().get(pod)).flatMap(look -> look.observation().situation().target());
+        Optional<Member> member = Optional.ofNullable(seen.ahead().get(pod)).flatMap(look -> look.situation().target());
         member.map(Member::id).ifPresent(id -> node.setNodeId(id.value()));
         node.setRole(member.map(m -> m.role() == Role.PRIMARY ? NodeRole.PRIMARY : NodeRole.REPLICA).orElse(NodeRole.UNKNOWN));
         node.setSlots(member.map(m -> m.slots().count()).orElse(0));
         node.setShards((member.filter(Member::voter).isPresent() ? 1 : 0) + "/1");
         node.setProgressPercent(0);
-        Optional.ofNullable(seen.ahead().get(pod)).flatMap(look -> look.observation().passwordSource()).ifPresent(node::setPasswordSource);
+        Optional.ofNullable(seen.ahead().get(pod)).flatMap(look -> look.passwordSource()).ifPresent(node::setPasswordSource);
         return node;
     }
 

@@ -132,16 +132,7 @@ public final class Children {
                 .addToAnnotations(moves ? Map.of(MOVES, "true") : Map.of()).withLabels(Automatic.labels(owner))
                 .addToAnnotations(OWNER, owner.getMetadata().getUid()).withOwnerReferences(referenceTo(owner))
                 .withFinalizers(FINALIZER).build());
-        child.setSpec(spec(owner, pod));
-        return child;
-    }
-
-    /** Returns the resource that would be created. It is as old as its owner, so that it takes its turn like that one. */
-    public static NodeMaintenance unsaved(NodeMaintenance owner, String pod, List<NodeMaintenance> all) {
-        NodeMaintenance child = make(owner, pod, false, all);
-        child.getMetadata().setUid(owner.getMetadata().getUid() + "/" + pod);
-        child.getMetadata().setCreationTimestamp(owner.getMetadata().getCreationTimestamp());
-        child.getMetadata().setGeneration(1L);
+        child.setSpec(spec(owner.getSpec(), pod));
         return child;
     }
 
@@ -158,7 +149,7 @@ public final class Children {
      */
     public static NodeMaintenance told(NodeMaintenance child, NodeMaintenance owner) {
         NodeMaintenance fresh = Serialization.clone(child);
-        NodeMaintenanceSpec spec = spec(owner, child.getSpec().getPodName());
+        NodeMaintenanceSpec spec = spec(owner.getSpec(), child.getSpec().getPodName());
         spec.setDryRun(Intent.wants(owner) ? owner.getSpec().isDryRun() : child.getSpec().isDryRun() || Intent.dryRun(owner));
         if (!spec.isSkipShardsRestore()) {
             spec.setSnapshotName(child.getSpec().getSnapshotName());
@@ -178,8 +169,8 @@ public final class Children {
      * It is On until its turn to end has come. Gates to pass over are not copied: they are read from the owner, where who may set
      * them did so. Nor is whether pods are evicted: the owner evicts them. What the owner has begun is not given up half-way.
      */
-    private static NodeMaintenanceSpec spec(NodeMaintenance owner, String pod) {
-        NodeMaintenanceSpec spec = Serialization.clone(owner.getSpec());
+    static NodeMaintenanceSpec spec(NodeMaintenanceSpec owner, String pod) {
+        NodeMaintenanceSpec spec = Serialization.clone(owner);
         spec.setNodeName(null);
         spec.setPodName(pod);
         spec.setMode(Mode.On);
@@ -190,7 +181,7 @@ public final class Children {
     }
 
     private static String digest(NodeMaintenance owner, boolean dryRun) {
-        NodeMaintenanceSpec spec = spec(owner, "");
+        NodeMaintenanceSpec spec = spec(owner.getSpec(), "");
         spec.setDryRun(dryRun);
         return "%08x".formatted(Serialization.asJson(spec).hashCode());
     }

@@ -8,7 +8,6 @@ import dev.redismaintenance.api.NodeMaintenanceStatus;
 import dev.redismaintenance.api.NodeRole;
 import dev.redismaintenance.api.NodeStatus;
 import dev.redismaintenance.api.SnapshotStatus;
-import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.operator.resource.ProgressRecord.Fact;
 import dev.redismaintenance.operator.resource.ProgressRecord.Text;
 import dev.redismaintenance.plan.Reason;
@@ -72,7 +71,8 @@ public final class EarlierStatus {
                 Text.PROMOTED,
                         slots.filter(c -> c.getReason().equals(Finding.Promoted.name()))
                                 .map(Condition::getLastTransitionTime),
-                Text.PENDING, Optional.of(pending)));
+                Text.PENDING, Optional.of(pending),
+                Text.LAST_WORKER, Reported.lastWorker(m, Optional.empty())));
     }
 
     /**
@@ -95,10 +95,5 @@ public final class EarlierStatus {
     /** Returns whether a version has worked on the maintenance that forbade promotions. It writes a status without SameVersion. */
     public static boolean mayHaveForbiddenPromotion(NodeMaintenance m) {
         return Reported.notedBegun(m) && !Reported.is(m, ConditionType.SameVersion);
-    }
-
-    /** Returns the worker of a pod that runs nowhere, for a maintenance that has joined the snapshot of another one. */
-    public static Optional<String> lastWorker(NodeMaintenance m, Optional<PodFacts> pod) {
-        return Reported.lastWorker(m, pod);
     }
 }

@@ -2,6 +2,7 @@ package dev.redismaintenance.operator.resource;
 
 import dev.redismaintenance.api.AllowKeyLoss;
 import dev.redismaintenance.api.NodeMaintenance;
+import dev.redismaintenance.api.NodeMaintenanceSpec;
 import dev.redismaintenance.cluster.slots.KeyLoss;
 import java.util.HashMap;
 import java.util.Map;
@@ -30,8 +31,8 @@ public final class Intent {
     }
 
     /** Returns which keys may be lost if slots move to a node without room for them. */
-    public static KeyLoss keyLoss(NodeMaintenance m) {
-        return switch (Optional.ofNullable(m.getSpec().getAllowKeyLoss()).orElse(AllowKeyLoss.Never)) {
+    public static KeyLoss keyLoss(NodeMaintenanceSpec spec) {
+        return switch (Optional.ofNullable(spec.getAllowKeyLoss()).orElse(AllowKeyLoss.Never)) {
             case Never -> KeyLoss.NONE;
             case Evict -> KeyLoss.EVICTED;
             case Drop -> KeyLoss.DROPPED;

@@ -1,14 +1,10 @@
 package dev.redismaintenance.operator.resource;
 
 import dev.redismaintenance.api.NodeMaintenance;
-import dev.redismaintenance.api.NodeMaintenanceSpec;
-import dev.redismaintenance.cluster.text.TimeText;
 import dev.redismaintenance.operator.resource.ProgressRecord.Fact;
 import dev.redismaintenance.operator.resource.ProgressRecord.Text;
 import dev.redismaintenance.plan.Reason;
-import dev.redismaintenance.plan.Request;
 import dev.redismaintenance.plan.Stage;
-import java.time.Instant;
 import java.util.Optional;
 import java.util.Set;
 
@@ -90,15 +86,6 @@ public final class ProgressReader {
         return m.getSpec().isGiveUpWhenRefused() && of(m) == Stage.GIVEN_UP;
     }
 
-    /** Returns whether it is ending, nothing hinders it, and it has not found its node restored yet. */
-    public static boolean restores(NodeMaintenance m) {
-        return !Intent.wants(m)
-                && !Intent.dryRun(m)
-                && hasStarted(m)
-                && !record(m).stage().stalled()
-                && !is(m, Fact.RESTORED);
-    }
-
     /** Returns whether the present spec is stalled for this reason. */
     public static boolean stalledBy(NodeMaintenance m, Reason reason) {
         ProgressRecord progress = record(m);
@@ -113,30 +100,5 @@ public final class ProgressReader {
                                 .stalledBy()
                                 .filter(r -> Intent.dryRun(m) || REFUSALS_FROM_COUNTS.contains(r))
                                 .isPresent());
-    }
-
-    /** Builds the planner's request. */
-    public static Request request(NodeMaintenance m, Instant now) {
-        NodeMaintenanceSpec spec = m.getSpec();
-        ProgressRecord progress = record(m);
-        boolean inMaintenance = progress.get(Text.SNAPSHOT).isPresent();
-        // the time of a promotion is stored, so that a restart does not begin the wait for the failed primary again
-        Optional<Instant> replicaUntil = progress.is(Fact.REPLICA) ? Optional.of(now) : progress.time(Text.PROMOTED);
-        return new Request(
-                m.getMetadata().getName(),
-                m.getMetadata().getUid(),
-                spec.getPodName(),
-                Intent.why(m),
-                TimeText.of(now),
-                progress.get(Text.SINCE)
-                        .filter(since -> inMaintenance && TimeText.isTime(since))
-                        .orElse(TimeText.of(now)),
-                spec.isOverwriteSnapshot(),
-                Optional.ofNullable(spec.getDemoteNode()),
-                spec.isEvictHaReplica(),
-                spec.isSkipShardsRestore(),
-                Children.scope(m),
-                Automatic.is(m) ? Request.Relief.WHEN_LAST : Request.Relief.ALWAYS,
-                replicaUntil.filter(time -> inMaintenance && !progress.stage().returns()));
     }
 }

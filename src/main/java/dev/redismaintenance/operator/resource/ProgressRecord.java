@@ -58,7 +58,9 @@ public record ProgressRecord(
         /** When the node was promoted during its maintenance. */
         PROMOTED,
         /** The pods of the worker that have no NodeMaintenance yet, separated by commas. */
-        PENDING
+        PENDING,
+        /** Where the pod ran last. Only an earlier version needs it, which did not note the worker of a joined request. */
+        LAST_WORKER
     }
 
     public ProgressRecord {

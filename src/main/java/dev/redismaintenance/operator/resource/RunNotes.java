@@ -3,12 +3,9 @@ package dev.redismaintenance.operator.resource;
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.node.ServerRun;
-import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /** Stores the run in which a maintenance has last seen its server, in the form {@code NODE_ID/RUN_ID/STANDING}. */
 public final class RunNotes {
@@ -17,14 +14,6 @@ public final class RunNotes {
     private static final Pattern FORM = Pattern.compile("([0-9a-f]{40})/(\\w+)/(PRIMARY|REPLICA|REMOVED)");
 
     private RunNotes() {}
-
-    /** Returns the notes of all maintenances of the same pod, because one may rest while another one joins the server. */
-    public static Set<ServerRun> ofPod(NodeMaintenance m, List<NodeMaintenance> all) {
-        return all.stream()
-                .filter(other -> m.getSpec().getPodName().equals(other.getSpec().getPodName()))
-                .flatMap(other -> of(other).stream())
-                .collect(Collectors.toSet());
-    }
 
     /** An annotation that a person has made unreadable is ignored. */
     public static Optional<ServerRun> of(NodeMaintenance m) {

@@ -9,7 +9,6 @@ import dev.redismaintenance.operator.report.RefusalEvents;
 import dev.redismaintenance.operator.resource.Automatic;
 import dev.redismaintenance.operator.resource.Children;
 import dev.redismaintenance.operator.resource.Intent;
-import dev.redismaintenance.operator.resource.PresenceReader;
 import dev.redismaintenance.operator.resource.ProgressReader;
 import dev.redismaintenance.operator.resource.ProgressRecord.Fact;
 import dev.redismaintenance.plan.pod.InService;
@@ -61,14 +60,14 @@ public final class InServiceKeeper {
     private boolean staysInService(String namespace, PodFacts pod) throws KubernetesException {
         List<NodeMaintenance> its = kubernetes.maintenances(namespace).stream()
                 .filter(m -> pod.name().equals(m.getSpec().getPodName()) || Children.isMarkedBy(m.getMetadata().getName(), pod))
-                .filter(m -> Intent.wants(m) ? !PresenceReader.serves(m) : !ProgressReader.is(m, Fact.RESTORED) || Automatic.is(m))
+                .filter(m -> Intent.wants(m) ? !ProgressReader.is(m, Fact.SERVES) : !ProgressReader.is(m, Fact.RESTORED) || Automatic.is(m))
                         .toList();
         return !its.isEmpty() && its.stream().allMatch(m -> Automatic.requestedBy(m).isPresent());
     }
 
     private boolean begun(String namespace, PodFacts pod) throws KubernetesException {
         List<NodeMaintenance> unfinished = kubernetes.maintenances(namespace).stream().filter(m -> !Intent.hasNodeName(m))
-                .filter(m -> Intent.wants(m) ? !PresenceReader.serves(m) : !ProgressReader.is(m, Fact.RESTORED)).toList();
+                .filter(m -> Intent.wants(m) ? !ProgressReader.is(m, Fact.SERVES) : !ProgressReader.is(m, Fact.RESTORED)).toList();
         List<NodeMaintenance> its = unfinished.stream().filter(m -> pod.name().equals(m.getSpec().getPodName())).toList();
         boolean renamed = its.isEmpty() && pod.mark().isEmpty() && pod.reach().controller().filter(c -> !c.statefulSet()).isPresent();
         List<NodeMaintenance> asked = renamed ? unfinished : its;

@@ -11,6 +11,7 @@ import dev.redismaintenance.kubernetes.pod.PodReader;
 import dev.redismaintenance.operator.memory.NamespaceMemory;
 import dev.redismaintenance.operator.memory.OperatorMemory;
 import dev.redismaintenance.operator.memory.ServerAnswers;
+import dev.redismaintenance.operator.resource.MaintenanceRequest;
 import dev.redismaintenance.operator.support.PodsAndSecrets;
 import dev.redismaintenance.operator.support.RecordingListener;
 import dev.redismaintenance.operator.underway.NamespaceLease;
@@ -98,7 +99,10 @@ class PasswordRecipientsTest {
 
     private PodClassifier.Found census() throws Exception {
         return new PodClassifier(cluster.api(), new ClusterDiscovery(cluster.api(), new JedisServers(), Runnable::run))
-                .on(maintenance(null, "worker"), cluster.facts(), new ServerAnswers());
+                .on(
+                        MaintenanceRequest.of(maintenance(null, "worker"), List.of()),
+                        cluster.facts(),
+                        new ServerAnswers());
     }
 
     private String troubleOfPod(String pod) throws Exception {
@@ -114,7 +118,8 @@ class PasswordRecipientsTest {
                         memory,
                         new ClusterDiscovery(cluster.api(), new JedisServers(), Runnable::run),
                         0)
-                .look(resource, List.of(resource), false, Instant.EPOCH, new ServerAnswers())
+                .begin(List.of(), Instant.EPOCH, new ServerAnswers())
+                .look(MaintenanceRequest.of(resource, List.of()), false)
                 .situation()
                 .trouble()
                 .orElseThrow()

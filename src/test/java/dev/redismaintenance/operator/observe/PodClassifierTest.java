@@ -22,6 +22,7 @@ import dev.redismaintenance.kubernetes.PodHints;
 import dev.redismaintenance.memory.Values;
 import dev.redismaintenance.operator.memory.ServerAnswers;
 import dev.redismaintenance.operator.resource.Automatic;
+import dev.redismaintenance.operator.resource.MaintenanceRequest;
 import dev.redismaintenance.server.Endpoint;
 import dev.redismaintenance.server.ServerException;
 import dev.redismaintenance.server.Servers;
@@ -325,7 +326,7 @@ class PodClassifierTest {
             resource.getSpec().setConnection(connection);
         }
         return new PodClassifier(kubernetes(), new ClusterDiscovery(kubernetes(), servers(), Runnable::run))
-                .on(resource, pods, new ServerAnswers());
+                .on(MaintenanceRequest.of(resource, List.of()), pods, new ServerAnswers());
     }
 
     private static Kubernetes kubernetes() {

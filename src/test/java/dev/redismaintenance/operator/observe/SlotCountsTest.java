@@ -68,6 +68,7 @@ class SlotCountsTest {
         return counts.add(
                 STEP,
                 new Observation(
+                        null,
                         Situation.NOTHING_SEEN.with(known),
                         Map.of(),
                         Map.of(),

@@ -5,26 +5,22 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.redismaintenance.api.Mode;
-import dev.redismaintenance.api.NodeMaintenance;
-import dev.redismaintenance.api.NodeMaintenanceSpec;
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.node.Copies;
 import dev.redismaintenance.memory.Topology;
-import dev.redismaintenance.memory.Values;
 import dev.redismaintenance.operator.loop.MaintenanceLoop;
 import dev.redismaintenance.operator.loop.StepRunner;
 import dev.redismaintenance.operator.observe.Observation;
+import dev.redismaintenance.operator.resource.MaintenanceRequest;
 import dev.redismaintenance.operator.simulation.world.InMemoryKubernetes;
 import dev.redismaintenance.operator.simulation.world.MachineScene;
 import dev.redismaintenance.operator.simulation.world.World;
 import dev.redismaintenance.plan.Reason;
-import dev.redismaintenance.plan.Request;
 import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.Step;
 import dev.redismaintenance.server.ConnectionSettings;
 import dev.redismaintenance.server.Endpoint;
 import dev.redismaintenance.server.ServerException;
-import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -115,16 +111,15 @@ class RestartedTogetherTest {
         String ip = world.cluster.ip("cache-5");
         StepRunner runner = new StepRunner(world.kubernetes, world.cluster, world.operator().memory());
         Situation situation = Situation.NOTHING_SEEN;
-        Observation seen = new Observation(situation, Map.of(), Map.of(meant, new Endpoint(ip, 6379, ConnectionSettings.PLAIN),
+        MaintenanceRequest asked = MaintenanceRequest.drainOf(InMemoryKubernetes.NAMESPACE, "worker-1", false, Instant.EPOCH)
+                .forPod("cache-1");
+        Observation seen = new Observation(asked, situation, Map.of(), Map.of(meant, new Endpoint(ip, 6379, ConnectionSettings.PLAIN),
                 world.cluster.id("cache-0"), new Endpoint(world.cluster.ip("cache-0"), 6379, ConnectionSettings.PLAIN)), List.of(),
                         List.of(), List.of(), Optional.empty(),
                 Optional.empty(), Copies.NONE,
                 Optional.empty(), world.operator().memory().of(InMemoryKubernetes.NAMESPACE).clusters().unknown());
-        NodeMaintenance resource = new NodeMaintenance();
-        resource.setMetadata(new ObjectMetaBuilder().withName("patch").withNamespace(InMemoryKubernetes.NAMESPACE).withUid("u").build());
-        resource.setSpec(new NodeMaintenanceSpec());
-        Request request = Values.request("patch", "u", "cache-1", "", "2026-01-01T00:00:00Z", false, Optional.empty(), true, false);
-        ServerException refused = assertThrows(ServerException.class, () -> runner.run(new Step.Meet(world.cluster.id("cache-0"), meant, ip, 6379, 16379), resource, request,
+        ServerException refused = assertThrows(ServerException.class, () -> runner.run(new Step.Meet(world.cluster.id("cache-0"), meant,
+                ip, 6379, 16379),
                 seen, Instant.parse("2026-01-01T00:00:00Z")));
         assertTrue(refused.getMessage().contains("is no longer node " + meant.brief()), refused.getMessage());
         assertEquals(0, meetings());

@@ -19,9 +19,9 @@ import dev.redismaintenance.operator.resource.ConditionList;
 import dev.redismaintenance.operator.resource.EvictionNotes;
 import dev.redismaintenance.operator.resource.Finding;
 import dev.redismaintenance.operator.resource.Intent;
-import dev.redismaintenance.operator.resource.PresenceReader;
-import dev.redismaintenance.operator.resource.Reported;
 import dev.redismaintenance.operator.resource.ProgressReader;
+import dev.redismaintenance.operator.resource.ProgressRecord.Fact;
+import dev.redismaintenance.operator.resource.Reported;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.EvictionRecord;
 import dev.redismaintenance.plan.Reason;
@@ -132,7 +132,7 @@ public final class Witness implements LoopListener {
         closed.removeAll(world.pods.closed());
         for (String pod : closed) {
             boolean wanted = all().stream().anyMatch(m -> pod.equals(m.getSpec().getPodName()) && ProgressReader.holds(m)
-                    && !PresenceReader.serves(m) && Reported.notedBegun(m));
+                    && !ProgressReader.is(m, Fact.SERVES) && Reported.notedBegun(m));
             require(!wanted || !world.pods.exists(pod), pod + " was opened, and somebody wants it closed: " + decisions);
         }
         majority.turnEnds();

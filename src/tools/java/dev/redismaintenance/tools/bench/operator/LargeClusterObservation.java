@@ -15,6 +15,7 @@ import dev.redismaintenance.operator.memory.ServerAnswers;
 import dev.redismaintenance.operator.observe.ClusterDiscovery;
 import dev.redismaintenance.operator.observe.Observation;
 import dev.redismaintenance.operator.observe.Observer;
+import dev.redismaintenance.operator.resource.MaintenanceRequest;
 import dev.redismaintenance.operator.simulation.world.InMemoryKubernetes;
 import dev.redismaintenance.operator.underway.NamespaceLease;
 import dev.redismaintenance.operator.underway.SlotWorkers;
@@ -96,7 +97,8 @@ final class LargeClusterObservation {
 
     Observation take() {
         try {
-            Observation seen = observer.look(resource, List.of(resource), false, NOW, new ServerAnswers());
+            List<MaintenanceRequest> all = MaintenanceRequest.of(List.of(resource));
+            Observation seen = observer.begin(all, NOW, new ServerAnswers()).look(all.get(0), false);
             if (seen.situation().view().all().size() != answers.size()
                     || !seen.situation().view().agreed()) {
                 throw new IllegalStateException("not all were seen");

@@ -1,0 +1,119 @@
+package dev.redismaintenance.operator.observe;
+
+import dev.redismaintenance.cluster.NodeId;
+import dev.redismaintenance.cluster.node.NodeReport;
+import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.view.ClusterView;
+import dev.redismaintenance.cluster.view.ViewBuilder;
+import dev.redismaintenance.gate.Takeover;
+import dev.redismaintenance.operator.memory.ClusterMemory;
+import dev.redismaintenance.operator.memory.NamespaceMemory;
+import dev.redismaintenance.operator.resource.MaintenanceRequest;
+import dev.redismaintenance.server.Endpoint;
+import io.fabric8.kubernetes.client.utils.Serialization;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * What one round has read about a cluster. All requests of the cluster are decided on it.
+ *
+ * @param first the request from whose pod the cluster was found
+ * @param recordedIds the node IDs by pod name, which name the pods that do not answer
+ * @param takeovers the recent failovers that this operator did not start
+ */
+record ClusterObservation(
+        MaintenanceRequest first,
+        ClusterDiscovery.Found found,
+        PodRecords records,
+        Map<String, NodeId> recordedIds,
+        ClusterView view,
+        Map<NodeId, Endpoint> endpoints,
+        ClusterMemory memory,
+        List<Takeover> takeovers) {
+
+    static ClusterObservation of(
+            MaintenanceRequest first,
+            ClusterDiscovery.Found found,
+            PodRecords records,
+            Map<String, NodeId> ids,
+            NamespaceMemory namespace,
+            Instant now) {
+        ClusterView answered = ViewBuilder.build(found.members().probes(), ids);
+        Map<NodeId, Endpoint> endpoints = found.members().endpoints(answered);
+        ClusterView view = CredentialSurvey.addTo(answered, endpoints);
+        ClusterMemory assumed = namespace.clusterOf(first).orElseGet(namespace.clusters()::unknown);
+        ClusterMemory cluster = namespace.clusters().identify(view, records.recordedNodes(first), assumed, now);
+        if (cluster.othersAtWork()
+                .since(view.all().stream().flatMap(m -> m.pod().stream()).toList())) {
+            cluster.foreignFailovers().forget();
+        }
+        return new ClusterObservation(
+                first,
+                found,
+                records,
+                ids,
+                view,
+                endpoints,
+                cluster,
+                cluster.foreignFailovers().look(view, now));
+    }
+
+    MemberSearch members() {
+        return found.members();
+    }
+
+    Optional<PodFacts> podOf(MaintenanceRequest request) {
+        return records.podOf(request, name -> members().report(name).map(NodeReport::id));
+    }
+
+    /** Returns whether the request is of this cluster. One whose server fails in its own way needs its own connection settings. */
+    boolean covers(MaintenanceRequest request) {
+        if (view.blind() || found.invalid().isPresent() || !connection(request).equals(connection(first))) {
+            return false;
+        }
+        boolean recorded = records.recordedNodes(request).stream()
+                .anyMatch(id -> view.member(id).isPresent());
+        Optional<PodFacts> pod = podOf(request);
+        if (pod.isEmpty()) {
+            return recorded;
+        }
+        boolean member =
+                view.ofPod(pod.get().name()).filter(node -> !node.isolated()).isPresent();
+        Optional<NodeReport> answer =
+                members().including(pod.get().name()).report(pod.get().name());
+        return answer.map(report -> report.alone() ? recorded : member)
+                .orElseGet(() -> members().isSilent(pod.get()) && (recorded || member));
+    }
+
+    private static Optional<String> connection(MaintenanceRequest request) {
+        return Optional.ofNullable(request.spec().getConnection()).map(Serialization::asJson);
+    }
+
+    /**
+     * Returns this observation with a pod that the cluster does not know: an empty successor, or a silent pod at a new address. Only the
+     * request of that pod may take it for a node.
+     */
+    ClusterObservation including(
+            MaintenanceRequest request, String pod, Optional<NodeId> node, NamespaceMemory namespace, Instant now) {
+        MemberSearch wider = members().including(pod);
+        boolean named = node.flatMap(view::member)
+                        .filter(member -> member.pod().isEmpty())
+                        .isEmpty()
+                || wider.probes().stream().noneMatch(probe -> probe.pod().name().equals(pod));
+        if (wider == members() && (named || node.equals(Optional.ofNullable(recordedIds.get(pod))))) {
+            return this;
+        }
+        Map<String, NodeId> ids = new HashMap<>(recordedIds);
+        node.ifPresent(id -> ids.put(pod, id));
+        return of(
+                request,
+                new ClusterDiscovery.Found(found.pods(), wider, found.chosen(), found.invalid()),
+                records,
+                ids,
+                namespace,
+                now);
+    }
+}
