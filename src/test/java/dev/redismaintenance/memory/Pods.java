@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
@@ -37,6 +38,7 @@ public final class Pods {
     private final Map<String, Mark> marks = new LinkedHashMap<>();
     private final Set<String> cordoned = new TreeSet<>();
     private final Set<String> unready = new TreeSet<>();
+    private Predicate<String> probe = pod -> true;
     private final Set<String> terminating = new TreeSet<>();
     private final Set<String> missing = new TreeSet<>();
     private final Map<String, InServiceGate> gates = new TreeMap<>();
@@ -133,7 +135,7 @@ public final class Pods {
         String machine = machines.get(pod);
         PodFacts facts = new PodFacts(pod, uid(pod), Optional.of(cluster(pod).ip(pod)),
                 Optional.of(machine), Optional.ofNullable(workerZones.getOrDefault(machine, zones.get(pod))),
-                cordoned.contains(machine), up, up && !unready.contains(pod),
+                cordoned.contains(machine), up, up && !unready.contains(pod) && probe.test(pod),
                 terminating.contains(pod), volumes(pod), markOf(pod),
                 cluster(pod).containerLimit(pod), Optional.empty(),
                 gated.contains(pod) ? gates.getOrDefault(pod, InServiceGate.NOT_SET) : InServiceGate.NOT_DECLARED,
@@ -355,6 +357,10 @@ public final class Pods {
 
     public void memoryLimit(String pod, long bytes) {
         cluster(pod).containerLimit(pod, bytes);
+    }
+
+    public void probedBy(Predicate<String> readiness) {
+        probe = readiness;
     }
 
     public void notReady(String pod) {

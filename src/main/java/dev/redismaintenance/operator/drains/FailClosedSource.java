@@ -7,9 +7,8 @@ import dev.redismaintenance.kubernetes.DrainInput;
 import dev.redismaintenance.kubernetes.FreshOptIns;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
-import dev.redismaintenance.operator.resource.Automatic;
 import dev.redismaintenance.operator.resource.ProgressReader;
-import dev.redismaintenance.operator.resource.ProgressRecord.Fact;
+import dev.redismaintenance.plan.Stage;
 import dev.redismaintenance.snapshot.Snapshot;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -108,11 +107,10 @@ public record FailClosedSource(FailClosed mode, DrainInput cache, Kubernetes kub
                 .toList();
     }
 
-    /** Returns the maintenances of pods that a refused request has started, or that have begun and are not restored yet. */
+    /** Returns the maintenances of pods that have begun and not ended. Before that, the request or the label of the pod counts. */
     private static List<NodeMaintenance> running(List<NodeMaintenance> maintenances) {
         return maintenances.stream()
-                .filter(m -> Automatic.requestedBy(m).isPresent()
-                        || (ProgressReader.hasBegun(m) && !ProgressReader.is(m, Fact.RESTORED)))
+                .filter(m -> ProgressReader.hasBegun(m) && ProgressReader.of(m) != Stage.ENDED)
                 .filter(maintenance -> maintenance.getSpec().getPodName() != null)
                 .toList();
     }

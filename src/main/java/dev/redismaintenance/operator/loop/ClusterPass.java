@@ -1,13 +1,18 @@
 package dev.redismaintenance.operator.loop;
 
 import dev.redismaintenance.kubernetes.KubernetesException;
+import dev.redismaintenance.operator.memory.ClusterMemory;
+import dev.redismaintenance.operator.memory.KnownClusters;
 import dev.redismaintenance.operator.memory.ServerAnswers;
 import dev.redismaintenance.operator.observe.Observer;
+import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.plan.Trouble;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * One pass over a cluster: it observes once, plans for all pods, acts, and reports. {@link #run} is the whole of it.
@@ -17,18 +22,26 @@ import java.util.Optional;
  */
 record ClusterPass(WishReader reader, PlanCheck check, PodLoop pods, OperatorSettings settings) {
 
-    /** @param resources the NodeMaintenances of the cluster's pods, by name */
-    void run(Pass pass, Map<String, Reconciliation> resources, PassResult result) {
-        // 1. Observe. The cluster is read once, however many pods are in maintenance.
-        Observer.Round round = reader.observer().begin(pass.requests(), pass.now(), new ServerAnswers());
+    /** @param resources the NodeMaintenances of the cluster's pods */
+    void run(Pass pass, ClusterMemory cluster, List<Reconciliation> resources, PassResult result) {
+        // 1. Observe. The cluster is read once, however many pods are to leave.
+        Observer.Round round = reader.survey().observer().begin(pass.requests(), pass.now(), new ServerAnswers());
+        Stream<Reconciliation> workers = pass.all().stream()
+                .filter(m -> Intent.hasNodeName(m) && Intent.wants(m))
+                .map(m -> Reconciliation.of(pass, m));
+        Map<String, Reconciliation> byRequest = new HashMap<>();
         List<Wish> wishes = new ArrayList<>();
-        for (Reconciliation r : resources.values()) {
-            result.attempt(r, () -> observe(r, round, result)).ifPresent(wishes::add);
+        for (Reconciliation r : Stream.concat(resources.stream(), workers).toList()) {
+            for (Wish wish : result.attempt(r, () -> Optional.of(observe(r, cluster, round, result)))
+                    .orElse(List.of())) {
+                byRequest.put(wish.asked().uid(), r);
+                wishes.add(wish);
+            }
         }
 
         // 2. Plan for all pods, in one pure function.
         ClusterPlanner.Plan plan = ClusterPlanner.plan(wishes, settings);
-        plan.errors().forEach((name, error) -> result.fail(resources.get(name), error));
+        plan.errors().forEach((uid, error) -> result.fail(byRequest.get(uid), error));
 
         // 3. Confirm with the API server what the steps and releases depend on.
         List<PodPlan> confirmed;
@@ -39,17 +52,38 @@ record ClusterPass(WishReader reader, PlanCheck check, PodLoop pods, OperatorSet
                     plan.pods().stream().filter(pod -> pod.effect().isEmpty()).toList();
             plan.pods().stream()
                     .filter(pod -> pod.effect().isPresent())
-                    .forEach(pod -> result.fail(resources.get(pod.name()), e));
+                    .forEach(pod -> result.fail(byRequest.get(pod.asked().uid()), e));
         }
 
-        // 4. Act and report for each pod: its label, its status, and then the step that the status names.
+        // 4. Act and report for each pod: its label, its progress and status, and then its step.
         for (PodPlan pod : confirmed) {
-            Reconciliation r = resources.get(pod.name());
-            result.finish(r, () -> pods.carryOut(r, pod));
+            Reconciliation r = byRequest.get(pod.asked().uid());
+            if (pod.asked().isSaved()) {
+                result.finish(r, () -> pods.carryOut(r, pod));
+            } else {
+                result.attempt(r, () -> Optional.of(pods.label(r, pod)));
+            }
         }
     }
 
-    private Optional<Wish> observe(Reconciliation r, Observer.Round round, PassResult result)
+    private List<Wish> observe(Reconciliation r, ClusterMemory cluster, Observer.Round round, PassResult result)
+            throws KubernetesException {
+        if (!Intent.hasNodeName(r.resource())) {
+            return observePod(r, round, result).stream().toList();
+        }
+        List<Wish> wishes = new ArrayList<>();
+        KnownClusters known = r.namespace().clusters();
+        for (String pod : HeldPods.of(reader.kubernetes(), r.request(), r.pass().requests())) {
+            if (known.passOf(pod) == cluster) {
+                reader.readHeld(r, pod, cluster, round)
+                        .ifPresentOrElse(
+                                wishes::add, () -> result.wake(r.namespace().itemOf(pod)));
+            }
+        }
+        return wishes;
+    }
+
+    private Optional<Wish> observePod(Reconciliation r, Observer.Round round, PassResult result)
             throws KubernetesException {
         r.memory().pods().add(r.resource().getSpec().getPodName());
         Optional<Trouble> refusal = Supported.option(r.resource(), settings.overrideGates());

@@ -2,7 +2,6 @@ package dev.redismaintenance.operator.loop;
 
 import dev.redismaintenance.gate.Peer;
 import dev.redismaintenance.operator.report.PodDecision;
-import dev.redismaintenance.operator.resource.ProgressReader;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Situation;
@@ -28,7 +27,7 @@ import java.util.stream.Collectors;
 final class ClusterPlanner {
     /** A worker that may be shut down has to learn at once that it no longer may. */
     private static final Comparator<Wish> ORDER = Comparator.comparing(
-                    (Wish w) -> !ProgressReader.releases(w.resource()))
+                    (Wish w) -> !w.asked().releases())
             .thenComparing(w -> -w.deferrals())
             .thenComparing(w -> !w.situation().begun())
             .thenComparing(
@@ -44,7 +43,7 @@ final class ClusterPlanner {
 
     private ClusterPlanner() {}
 
-    /** @param errors by maintenance, the exception that its decision has met. It does not keep the others from being planned */
+    /** @param errors by the UID of a request, the exception that its decision has met. It does not keep the others from being planned */
     record Plan(List<PodPlan> pods, Map<String, RuntimeException> errors) {}
 
     static Plan plan(List<Wish> wishes, OperatorSettings settings) {
@@ -54,7 +53,7 @@ final class ClusterPlanner {
             try {
                 plans.add(after(plans, wish, settings));
             } catch (RuntimeException e) {
-                errors.put(wish.name(), e);
+                errors.put(wish.asked().uid(), e);
             }
         }
         plans.replaceAll(plan -> awaitsFailover(plan, plans) ? plan.defer() : plan);

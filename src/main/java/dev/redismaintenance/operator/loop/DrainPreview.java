@@ -20,6 +20,7 @@ import dev.redismaintenance.operator.resource.MaintenanceRequest;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Trouble;
 import dev.redismaintenance.plan.machine.DrainForecast;
+import dev.redismaintenance.plan.pod.EnterPlanner;
 import dev.redismaintenance.plan.pod.ReleasePlanner;
 import dev.redismaintenance.plan.pod.ReleaseRequest;
 import java.nio.charset.StandardCharsets;
@@ -95,7 +96,7 @@ public final class DrainPreview {
     }
 
     /**
-     * Returns how a stalled drain ends by itself, if it does. The pods go that have nothing to hand over ({@link PodsWithoutMaintenance}),
+     * Returns how a stalled drain ends by itself, if it does. The pods go that have nothing to hand over ({@link HeldPods}),
      * and an empty node can be a spare once it runs on another worker. The webhook does not hold a pod that has never started.
      */
     private Optional<DrainForecast> afterReleases(
@@ -109,7 +110,8 @@ public final class DrainPreview {
         List<PodFacts> released = new ArrayList<>();
         for (PodFacts pod : held) {
             Observation look = survey.lookAt(pod.name(), drain, seen, clock.instant());
-            Decision own = PodsWithoutMaintenance.ownDecision(look, clock.instant());
+            Decision own = look.hindrance(false)
+                    .orElseGet(() -> EnterPlanner.decide(look.situation(), look.request(clock.instant())));
             if (ReleasePlanner.decide(look.situation(), ReleaseRequest.ofStalledDrain(own.reason()))
                     .granted()) {
                 released.add(pod);

@@ -1,13 +1,14 @@
 package dev.redismaintenance.operator.loop;
 
+import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
+import dev.redismaintenance.operator.observe.Observation;
 import dev.redismaintenance.operator.resource.Children;
-import dev.redismaintenance.operator.resource.Intent;
-import dev.redismaintenance.plan.Decision;
-import dev.redismaintenance.plan.Situation;
+import dev.redismaintenance.operator.resource.MaintenanceRequest;
 import dev.redismaintenance.plan.pod.ReleasePlanner;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -20,21 +21,41 @@ record DrainableLabeler(Kubernetes kubernetes) {
     /** Runs before the status is written, so that a program that waits for Ready can evict the pod at once. */
     void grant(Reconciliation r, PodPlan plan) throws KubernetesException {
         // the decision may have become a wait since it was planned
-        if (plan.effect().filter(Effect::grants).isPresent() && release(r).grants(plan.situation(), plan.decision())) {
-            grant(r, plan.situation().pod().orElseThrow());
+        boolean granted = plan.effect().filter(Effect::grants).isPresent()
+                && release(r, plan).grants(plan.situation(), plan.decision());
+        if (!granted || r.lease().take(r.name()).isPresent()) {
+            return;
         }
+        if (PodRelease.needsSnapshot(plan.situation())) {
+            Observation seen = plan.seen().orElseThrow();
+            new RecordWriter(kubernetes, r.namespace().name())
+                    .admit(
+                            seen.asked().isSaved()
+                                    ? seen.asked()
+                                    : begin(r, seen.asked().pod()),
+                            seen,
+                            r.now());
+        }
+        kubernetes.sayDrainable(r.namespace().name(), plan.situation().pod().orElseThrow(), true);
     }
 
-    void grant(Reconciliation r, PodFacts pod) throws KubernetesException {
-        if (r.lease().take(r.name()).isEmpty()) {
-            kubernetes.sayDrainable(r.namespace().name(), pod, true);
-        }
+    /** Creates the NodeMaintenance that restores a pod of this worker. */
+    private MaintenanceRequest begin(Reconciliation worker, String pod) throws KubernetesException {
+        kubernetes.createMaintenance(Children.make(worker.resource(), pod, false, worker.all()));
+        List<NodeMaintenance> all = kubernetes.maintenances(worker.namespace().name());
+        return Children.of(worker.resource(), all).stream()
+                .filter(child -> child.getSpec().getPodName().equals(pod))
+                .findFirst()
+                .map(child -> MaintenanceRequest.of(child, all))
+                .orElseThrow(() -> new KubernetesException(
+                        "the NodeMaintenance of pod " + pod + " was deleted at once", false, null));
     }
 
     /** Runs before anything else is done with an observation, also in a process that only stands by. */
-    void withdrawUnlessGranted(Reconciliation r, Situation seen, Decision decision) throws KubernetesException {
-        Optional<PodFacts> released = seen.pod().filter(pod -> pod.leave().released() && answersFor(r, seen, pod));
-        if (released.isPresent() && !release(r).holds(seen, decision)) {
+    void withdrawUnlessGranted(Reconciliation r, PodPlan plan) throws KubernetesException {
+        Optional<PodFacts> released =
+                plan.situation().pod().filter(pod -> pod.leave().released() && answersFor(plan, pod));
+        if (released.isPresent() && !release(r, plan).holds(plan.situation(), plan.decision())) {
             withdraw(r.namespace().name(), released.get());
         }
     }
@@ -60,14 +81,14 @@ record DrainableLabeler(Kubernetes kubernetes) {
     }
 
     /** A dry run has closed no pod. A pod that has left may be released for another request. */
-    private static boolean answersFor(Reconciliation r, Situation seen, PodFacts pod) {
-        if (seen.hasLeft()) {
-            return Children.isMarkedBy(r.name(), pod) && seen.alsoHeldBy().isEmpty();
-        }
-        return !Intent.dryRun(r.resource()) || Children.isMarkedBy(r.name(), pod);
+    private static boolean answersFor(PodPlan plan, PodFacts pod) {
+        boolean own = Children.isMarkedBy(plan.name(), pod);
+        return plan.situation().hasLeft()
+                ? own && plan.situation().alsoHeldBy().isEmpty()
+                : own || !plan.asked().dryRun();
     }
 
-    private static PodRelease release(Reconciliation r) {
-        return new PodRelease(r.resource(), r.all(), r.memory().phases().waited(r.now()), r.now());
+    private static PodRelease release(Reconciliation r, PodPlan plan) {
+        return new PodRelease(plan.asked(), r.memory().phases().waited(r.now()), r.now());
     }
 }

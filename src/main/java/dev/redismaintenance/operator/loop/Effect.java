@@ -3,8 +3,7 @@ package dev.redismaintenance.operator.loop;
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.view.Member;
-import dev.redismaintenance.operator.resource.Intent;
-import dev.redismaintenance.operator.resource.ProgressReader;
+import dev.redismaintenance.operator.resource.MaintenanceRequest;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Situation;
@@ -43,12 +42,13 @@ record Effect(Kind kind, String request, Set<String> pods, boolean grants) {
     static Optional<Effect> of(Wish wish, Decision decision) {
         Situation s = wish.situation();
         boolean grants = PodRelease.of(wish).grants(s, decision);
+        MaintenanceRequest asked = wish.asked();
         boolean releases =
-                grants || (decision.reason() == Reason.InMaintenance && !ProgressReader.releases(wish.resource()));
-        boolean ends = decision instanceof Decision.Done
-                && !Intent.wants(wish.resource())
-                && !ProgressReader.isReady(wish.resource());
-        Optional<Step> step = decision instanceof Decision.Act act ? Optional.of(act.step()) : Optional.empty();
+                grants || (decision.reason() == Reason.InMaintenance && asked.isSaved() && !asked.releases());
+        boolean ends = decision instanceof Decision.Done && !asked.wants() && !asked.isReady();
+        // a pod without a NodeMaintenance can only be released
+        Optional<Step> step =
+                decision instanceof Decision.Act act && asked.isSaved() ? Optional.of(act.step()) : Optional.empty();
         if (step.isEmpty() && !releases && !ends) {
             return Optional.empty();
         }
@@ -56,8 +56,8 @@ record Effect(Kind kind, String request, Set<String> pods, boolean grants) {
         Kind kind = Collections.max(List.of(least, step.map(Effect::kind).orElse(least)));
         Set<String> pods =
                 kind == Kind.OWN_POD ? new HashSet<>() : pods(s, step.stream().flatMap(Effect::nodes));
-        pods.add(s.pod().map(PodFacts::name).orElse(wish.resource().getSpec().getPodName()));
-        return Optional.of(new Effect(kind, wish.request(), pods, grants));
+        pods.add(s.pod().map(PodFacts::name).orElse(asked.pod()));
+        return Optional.of(new Effect(kind, asked.root().name(), pods, grants));
     }
 
     /** The pods of one worker count each other as gone. Those of different workers do so only once the other has acted. */

@@ -25,7 +25,7 @@ import dev.redismaintenance.server.Servers;
 import dev.redismaintenance.server.SlotWork;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.LinkedHashMap;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -48,7 +48,6 @@ public final class MaintenanceLoop {
     private final Kubernetes kubernetes;
     private final OperatorMemory memory;
     private final ClusterPass clusters;
-    private final PodsWithoutMaintenance heldPods;
     private final WorkerLoop workers;
     private final ClusterReportLoop reports;
     private final LeaseGuard leases;
@@ -91,13 +90,13 @@ public final class MaintenanceLoop {
         this.errors = new ErrorReporter(kubernetes, clock, () -> stopping);
         PodLoop pods = new PodLoop(kubernetes, runner, new StaleClientFinder(kubernetes, servers, clock, settings.waitForClients()),
                 new SubscriberCloser(kubernetes, servers), leases, readyMonitor, listener, pace);
-        this.clusters = new ClusterPass(new WishReader(kubernetes, observer, pace), new PlanCheck(kubernetes), pods, settings);
         PodClassifier classifier = new PodClassifier(kubernetes, discovery);
-        this.heldPods = new PodsWithoutMaintenance(kubernetes, new ReleaseSurvey(kubernetes, observer, classifier));
+        this.clusters = new ClusterPass(new WishReader(kubernetes, new ReleaseSurvey(kubernetes, observer, classifier), pace),
+                new PlanCheck(kubernetes), pods, settings);
         this.workers = new WorkerLoop(kubernetes,
                 new WorkerObserver(kubernetes, observer, classifier, memory, questions, pace.waitsTooLong(), settings.evictions()),
                 new WorkerStepRunner(kubernetes, () -> new PodEvictor(kubernetes, observer, settings.evictions(), clock), runner),
-                heldPods, leases, listener, pace, settings);
+                leases, listener, pace, settings);
         this.releases = new ReleaseCheck(kubernetes,
                 () -> new ReleaseSurvey(kubernetes, Observer.ofRelease(kubernetes, servers, emptyMemory.get(), discovery), classifier),
                 questions, clock);
@@ -154,7 +153,7 @@ public final class MaintenanceLoop {
     }
 
     private void run(WorkItem item, Pass pass, List<Reconciliation> resources, PassResult result) {
-        Map<String, Reconciliation> active = new LinkedHashMap<>();
+        List<Reconciliation> active = new ArrayList<>();
         ReasonCheck reasons = new ReasonCheck(kubernetes, pace, memory.checksDrains());
         for (Reconciliation r : resources) {
             if (ProgressReader.givenUp(r.resource())) {
@@ -165,14 +164,13 @@ public final class MaintenanceLoop {
             if (objects.orElse(false)) {
                 result.finish(r, () -> reasons.end(r));
             } else if (objects.isPresent()) {
-                active.put(r.name(), r);
+                active.add(r);
             }
         }
         if (item instanceof WorkItem.Cluster cluster) {
-            heldPods.grantProposed(pass, cluster.cluster(), result);
-            clusters.run(pass, active, result);
+            clusters.run(pass, cluster.cluster(), active, result);
         } else {
-            active.values().forEach(r -> result.finish(r, () -> workers.reconcile(r, result)));
+            active.forEach(r -> result.finish(r, () -> workers.reconcile(r, result)));
         }
     }
 

@@ -1,14 +1,11 @@
 package dev.redismaintenance.operator.loop;
 
-import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.kubernetes.ManagingOperator;
 import dev.redismaintenance.operator.observe.LiveSnapshot;
 import dev.redismaintenance.operator.observe.Observation;
 import dev.redismaintenance.operator.report.PodDecision;
-import dev.redismaintenance.operator.resource.EarlierStatus;
 import dev.redismaintenance.operator.resource.FieldAdvice;
-import dev.redismaintenance.operator.resource.Intent;
-import dev.redismaintenance.operator.resource.ProgressReader;
+import dev.redismaintenance.operator.resource.MaintenanceRequest;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Decisions;
 import dev.redismaintenance.plan.Reason;
@@ -44,55 +41,52 @@ import java.util.Set;
  * </ol>
  */
 final class PodDecider {
-    private final NodeMaintenance resource;
+    private final MaintenanceRequest asked;
     private final Observation seen;
     private final Situation situation;
     private final Optional<ManagingOperator> manager;
     private final OperatorSettings settings;
     private final Instant now;
-    private final String owner;
 
     PodDecider(Wish wish, OperatorSettings settings) {
-        this.resource = wish.resource();
+        this.asked = wish.asked();
         this.seen = wish.seen();
         this.situation = wish.situation();
         this.manager = wish.manager();
         this.settings = settings;
         this.now = wish.now();
-        this.owner = wish.request();
     }
 
     PodDecision decide() {
         PodDecision planned = plan();
-        return planned.with(FieldAdvice.addTo(planned.decision(), resource, owner));
+        return planned.with(FieldAdvice.addTo(planned.decision(), asked));
     }
 
     private PodDecision plan() {
-        if (seen.live().filter(LiveSnapshot::isOutdated).isPresent() && !Intent.dryRun(resource)) {
+        if (seen.live().filter(LiveSnapshot::isOutdated).isPresent() && !asked.dryRun()) {
             return PodDecision.of(Decisions.act(
                     new Step.UpdateRecord(),
                     Reason.TakingSnapshot,
-                    "recording the requests of pod " + resource.getSpec().getPodName() + " in its snapshot"));
+                    "recording the requests of pod " + asked.pod() + " in its snapshot"));
         }
         boolean outOfPatience = situation.remembered().outOfPatience();
         Optional<Decision> upgrade = outOfPatience
                 ? Optional.empty()
-                : UpgradePlanner.decide(
-                        situation, Intent.dryRun(resource), EarlierStatus.mayHaveForbiddenPromotion(resource));
+                : UpgradePlanner.decide(situation, asked.dryRun(), asked.state().byEarlierVersion());
         if (upgrade.isPresent()) {
             return PodDecision.of(upgrade.get());
         }
-        Request asked = seen.request(now);
-        Request request = situation.remembered().reverted().replicaRole() ? asked.staying() : asked;
+        Request request = situation.remembered().reverted().replicaRole()
+                ? seen.request(now).staying()
+                : seen.request(now);
         Optional<Decision> blocked = seen.hindrance(outOfPatience);
-        if (blocked.isEmpty() && Intent.wants(resource) && situation.hasLeft()) {
-            Decision away = Intent.dryRun(resource)
-                    ? AwayPlanner.rest(situation, request)
-                    : AwayPlanner.decide(situation, request);
+        if (blocked.isEmpty() && asked.wants() && situation.hasLeft()) {
+            Decision away =
+                    asked.dryRun() ? AwayPlanner.rest(situation, request) : AwayPlanner.decide(situation, request);
             return PodDecision.of(FailoverPacing.apply(asAllowed(away), situation, request.name(), now));
         }
-        if (blocked.isEmpty() && Intent.dryRun(resource)) {
-            Rehearsal rehearsal = Rehearsal.of(situation, request, Intent.wants(resource));
+        if (blocked.isEmpty() && asked.dryRun()) {
+            Rehearsal rehearsal = Rehearsal.of(situation, request, asked.wants());
             // the resource may have become a dry run in the middle of a move
             return new PodDecision(
                     withoutRelease(rehearsal.decision()),
@@ -103,7 +97,7 @@ final class PodDecider {
         if (reverted.isPresent()) {
             return PodDecision.of(reverted.get());
         }
-        Decision planned = blocked.orElseGet(() -> Intent.wants(resource)
+        Decision planned = blocked.orElseGet(() -> asked.wants()
                 ? ReadyCheck.apply(EnterPlanner.decide(situation, request), situation, request)
                 : LeavePlanner.decide(situation, request, outOfPatience));
         Decision decided = seen.wanted()
@@ -112,7 +106,7 @@ final class PodDecider {
         Decision explained = RepeatedCopies.explain(
                 decided,
                 situation,
-                ProgressReader.stalledBy(resource, Reason.CopyRestarts),
+                asked.isStalledBy(Reason.CopyRestarts),
                 manager.map(ManagingOperator::restartsCopies));
         Decision paced = FailoverPacing.apply(asAllowed(explained), situation, request.name(), now);
         return new PodDecision(
@@ -125,13 +119,13 @@ final class PodDecider {
     private Decision withoutRelease(Decision rehearsed) {
         boolean watches = situation
                 .recorded()
-                .filter(r -> Intent.wants(resource) && !r.admission().listed())
+                .filter(r -> asked.wants() && !r.admission().listed())
                 .isPresent();
         return watches && rehearsed instanceof Decision.Done
                 ? new Decision.Planned(
                         Reason.Planned,
                         "dry run: no step is needed, because another NodeMaintenance has pod "
-                                + resource.getSpec().getPodName()
+                                + asked.pod()
                                 + " in maintenance. To keep it there when that one ends, set dryRun: false",
                         rehearsed.gates())
                 : rehearsed;
@@ -156,7 +150,7 @@ final class PodDecider {
         String how = manager.map(ManagingOperator::howToPause).orElse(ManagingOperator.ANY_PAUSE);
         return Decisions.refuse(
                 Reason.UndoneByOthers,
-                "pod " + resource.getSpec().getPodName() + " " + what + ", most likely by " + who
+                "pod " + asked.pod() + " " + what + ", most likely by " + who
                         + ". Pause that operator until this maintenance is over, " + how
                         + " . Then change this NodeMaintenance, for example with reason: paused, and it continues"
                         + otherCause);

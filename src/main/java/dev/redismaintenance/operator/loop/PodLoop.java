@@ -42,12 +42,24 @@ record PodLoop(
         }
     }
 
+    /**
+     * A pod without a NodeMaintenance has no status, and takes no step.
+     *
+     * @param r that of the pod's worker
+     */
+    PodPlan label(Reconciliation r, PodPlan plan) throws KubernetesException {
+        DrainableLabeler labeler = new DrainableLabeler(kubernetes);
+        labeler.withdrawUnlessGranted(r, plan);
+        labeler.grant(r, plan);
+        return plan;
+    }
+
     /** A release that has ended is withdrawn all the same. */
     private ReconcileResult defer(Reconciliation r, PodPlan plan) throws KubernetesException {
         if (ProgressReader.releases(r.resource()) && plan.decision() instanceof Decision.Act act) {
             labelReportAndAct(r, plan.with(new Decision.Wait(act.reason(), act.message(), act.gates())));
         } else {
-            new DrainableLabeler(kubernetes).withdrawUnlessGranted(r, plan.situation(), plan.decision());
+            new DrainableLabeler(kubernetes).withdrawUnlessGranted(r, plan);
         }
         return ReconcileResult.after(pace.afterStep());
     }
@@ -55,7 +67,7 @@ record PodLoop(
     private ReconcileResult labelReportAndAct(Reconciliation r, PodPlan decided) throws KubernetesException {
         DrainableLabeler labeler = new DrainableLabeler(kubernetes);
         if (decided.seen().isPresent()) {
-            labeler.withdrawUnlessGranted(r, decided.situation(), decided.decision());
+            labeler.withdrawUnlessGranted(r, decided);
         } else {
             labeler.withdrawUnobserved(r);
         }

@@ -4,6 +4,7 @@ import dev.redismaintenance.cluster.node.Copies;
 import dev.redismaintenance.operator.memory.PhaseTracker;
 import dev.redismaintenance.operator.observe.Observation;
 import dev.redismaintenance.operator.report.PodDecision;
+import dev.redismaintenance.operator.resource.MaintenanceRequest;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.Trouble;
@@ -59,7 +60,11 @@ record PodPlan(
     }
 
     String name() {
-        return wish.orElseThrow().name();
+        return asked().name();
+    }
+
+    MaintenanceRequest asked() {
+        return wish.orElseThrow().asked();
     }
 
     Situation situation() {

@@ -1,15 +1,10 @@
 package dev.redismaintenance.operator.loop;
 
-import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.cluster.pod.LeaveRequest;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.gate.Peer;
-import dev.redismaintenance.operator.resource.Automatic;
-import dev.redismaintenance.operator.resource.Children;
-import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.operator.resource.MaintenanceRequest;
-import dev.redismaintenance.operator.resource.ProgressReader;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Scope;
@@ -19,65 +14,72 @@ import dev.redismaintenance.plan.pod.ReleasePlanner;
 import dev.redismaintenance.plan.pod.ReleaseRequest;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
 
 /**
- * Tells {@link ReleasePlanner} how far the maintenance of a pod is. It is a pure function.
+ * Tells {@link ReleasePlanner} how far the request for a pod is, whoever has made it. It is a pure function.
  *
  * @param waited for how long the reason of the decision has lasted
  */
-record PodRelease(NodeMaintenance resource, List<NodeMaintenance> all, Duration waited, Instant now) {
+record PodRelease(MaintenanceRequest asked, Duration waited, Instant now) {
     /** The StatefulSet controller deletes a pod 0.1 seconds after its label (measured). Clients need it longer, to get their MOVED. */
     private static final Duration REDIRECT_TIME = Duration.ofSeconds(2);
 
     static PodRelease of(Wish wish) {
-        return new PodRelease(wish.resource(), wish.all(), wish.waited(), wish.now());
+        return new PodRelease(wish.asked(), wish.waited(), wish.now());
     }
 
     /** Returns whether the pod is to get the label now. */
     boolean grants(Situation seen, Decision decision) {
         return seen.pod().filter(pod -> !pod.leave().drainable()).isPresent()
-                && !Intent.dryRun(resource)
+                && !asked.dryRun()
                 && (seen.mark().isEmpty() || !(redirectsClients(seen) || awaitsFailoverOfSibling(seen)))
                 && holds(seen, decision);
+    }
+
+    /** A member may restart without its files. Only a snapshot leads its successor back into its shard. */
+    static boolean needsSnapshot(Situation seen) {
+        return seen.recorded().isEmpty()
+                && seen.target()
+                        .filter(node -> !node.isolated() && !node.voter())
+                        .isPresent();
     }
 
     /** Returns whether a release is right at this moment. */
     boolean holds(Situation seen, Decision decided) {
         // the worker may wait for another pod or for copies of this shard, so the pod is judged as if it left alone
         Decision decision = decided.reason() == Reason.WaitingForRelease
-                ? EnterPlanner.decide(
-                        seen, MaintenanceRequest.of(resource, all).toPlan(now).in(Scope.MOVE))
+                ? EnterPlanner.decide(seen, asked.toPlan(now).in(Scope.MOVE))
                 : decided;
         Optional<LeaveRequest.Kind> kind = seen.pod()
                 .flatMap(pod -> pod.leave().request())
                 .map(LeaveRequest::kind)
-                .filter(asked -> isHolding(seen));
+                .filter(any -> asked.wants() && !asked.dryRun());
         ReleaseRequest request = new ReleaseRequest(
                 kind, progress(seen, decision), decision.reason().hold(), waited);
         return ReleasePlanner.decide(seen, request).granted();
     }
 
     private ReleaseRequest.Progress progress(Situation seen, Decision decision) {
-        boolean returns = !Intent.wants(resource) && seen.mark().isPresent() && decision.changes();
-        if (returns || seen.servesElsewhere() || isProtectedAgain(seen)) {
+        boolean returns = !asked.wants() && seen.mark().isPresent() && decision.changes();
+        if (returns || seen.servesElsewhere()) {
             return ReleaseRequest.Progress.ENDING;
         }
         boolean atRest = decision.reason() == Reason.InMaintenance || decision.reason() == Reason.WaitingForRelease;
         if (atRest && seen.pod().filter(PodFacts::closed).isPresent()) {
             return ReleaseRequest.Progress.PREPARED;
         }
-        return decision instanceof Decision.Refuse || ProgressReader.stalledBy(resource, decision.reason())
+        boolean stalled = decision instanceof Decision.Refuse || asked.isStalledBy(decision.reason());
+        return (asked.isSaved() ? stalled : isBehindStalledWorker(seen))
                 ? ReleaseRequest.Progress.STALLED
                 : ReleaseRequest.Progress.UNDER_WAY;
     }
 
-    private boolean isHolding(Situation seen) {
-        return Automatic.requestedBy(resource).isPresent()
-                && Intent.wants(resource)
-                && !Intent.dryRun(resource)
-                && seen.alsoHeldBy().isEmpty();
+    /** The steps of another maintenance make the servers disagree for seconds, which stalls a worker only in passing. */
+    private boolean isBehindStalledWorker(Situation seen) {
+        return asked.root().stage().stalled()
+                && seen.peers().stream()
+                        .noneMatch(peer -> peer.begun() && !peer.settled() && !peer.is(Peer.Is.SIBLING));
     }
 
     /** The pods of a worker are released together. A pod that stops or starts makes the servers disagree, which delays a failover. */
@@ -89,25 +91,13 @@ record PodRelease(NodeMaintenance resource, List<NodeMaintenance> all, Duration 
     }
 
     private boolean redirectsClients(Situation seen) {
-        return Automatic.ofSinglePod(resource)
+        return seen.pod()
+                        .flatMap(pod -> pod.leave().request())
+                        .filter(request -> request.kind() != LeaveRequest.Kind.Drain)
+                        .isPresent()
                 && waited.compareTo(REDIRECT_TIME) < 0
                 && seen.recorded()
                         .filter(recorded -> !recorded.placement().own().slots().isEmpty())
                         .isPresent();
-    }
-
-    /** A drained pod that stays closed on another worker is protected there too. Its next eviction has to be asked for again. */
-    private boolean isProtectedAgain(Situation seen) {
-        NodeMaintenance self = resource;
-        boolean elsewhere = seen.pod()
-                .filter(pod -> pod.ready() && pod.mark().isPresent())
-                .flatMap(PodFacts::kubernetesNode)
-                .filter(worker -> !seen.began().orElse(worker).equals(worker))
-                .isPresent();
-        return elsewhere
-                && seen.alsoHeldBy().isEmpty()
-                && Automatic.requestedBy(self).isPresent()
-                && Children.owner(self, all).filter(Intent::wants).isPresent()
-                && Children.scope(self) == Scope.PART;
     }
 }

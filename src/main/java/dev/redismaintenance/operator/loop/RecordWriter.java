@@ -4,9 +4,14 @@ import dev.redismaintenance.cluster.view.Placement;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.operator.observe.LiveSnapshot;
+import dev.redismaintenance.operator.observe.Observation;
+import dev.redismaintenance.operator.resource.MaintenanceRequest;
+import dev.redismaintenance.plan.Request;
+import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.snapshot.Snapshot;
 import dev.redismaintenance.snapshot.SnapshotMap;
 import dev.redismaintenance.snapshot.SnapshotRenewal;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -14,7 +19,9 @@ import java.util.Optional;
 record RecordWriter(Kubernetes kubernetes, String namespace) {
 
     /** Stores the first snapshot of a pod, or renews the live one. */
-    void admit(Placement present, Optional<LiveSnapshot> live) throws KubernetesException {
+    void admit(MaintenanceRequest asked, Observation seen, Instant now) throws KubernetesException {
+        Placement present = placement(asked, seen, now);
+        Optional<LiveSnapshot> live = seen.live();
         if (live.filter(found -> found.snapshot().placement().isPresent()).isEmpty()) {
             kubernetes.createSnapshot(
                     namespace,
@@ -27,6 +34,24 @@ record RecordWriter(Kubernetes kubernetes, String namespace) {
         kubernetes.createSnapshot(
                 namespace, SnapshotRenewal.of(earlier, live.get().record().requests(), present));
         kubernetes.deleteSnapshot(namespace, earlier.name());
+    }
+
+    /** Returns the cluster as it would stand without the other maintenances. */
+    static Placement placement(MaintenanceRequest asked, Observation seen, Instant now) {
+        Situation s = seen.situation();
+        Request request = seen.request(now);
+        return Placement.of(
+                        s.view(),
+                        s.node().orElseThrow(),
+                        request.podName(),
+                        asked.uid(),
+                        asked.name(),
+                        request.now(),
+                        request.reason())
+                .without(seen.others())
+                .withGuestsHome(seen.guests())
+                .withSparesHome(s.lent(), seen.others())
+                .beside(seen.going(), s.lent(), seen.others());
     }
 
     /** Makes the one write that is due next. */

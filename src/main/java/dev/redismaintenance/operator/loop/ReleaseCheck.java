@@ -8,9 +8,9 @@ import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.operator.memory.ServerAnswers;
+import dev.redismaintenance.operator.observe.Observer;
 import dev.redismaintenance.operator.observe.ReleaseSurvey;
 import dev.redismaintenance.operator.observe.TimeLimitedReader;
-import dev.redismaintenance.operator.resource.Automatic;
 import dev.redismaintenance.operator.resource.CascadingDeletion;
 import dev.redismaintenance.operator.resource.Children;
 import dev.redismaintenance.operator.resource.Intent;
@@ -65,13 +65,13 @@ public final class ReleaseCheck {
         if (maintenance.isEmpty()) {
             return Optional.of("the maintenance that released it has ended");
         }
-        Situation seen = surveys.get()
-                .look(
-                        MaintenanceRequest.of(maintenance.get(), all),
-                        pod.name(),
+        ReleaseSurvey survey = surveys.get();
+        Observer.Round round = survey.observer()
+                .begin(
                         MaintenanceRequest.of(CascadingDeletion.ignoredIn(all)),
                         clock.instant(),
-                        new ServerAnswers(new TimeLimitedReader(questions, clock, deadline)))
+                        new ServerAnswers(new TimeLimitedReader(questions, clock, deadline)));
+        Situation seen = survey.look(MaintenanceRequest.of(maintenance.get(), all), pod.name(), round)
                 .situation();
         if (seen.pod()
                 .filter(cached -> cached.uid().equals(pod.uid())
@@ -152,7 +152,7 @@ public final class ReleaseCheck {
         return kubernetes.maintenances(namespace);
     }
 
-    /** A pod without a mark is released only for the maintenance that its request has started, or that of its worker. */
+    /** A pod without a mark is released only if it was asked to leave, for its own maintenance or that of its worker. */
     private static Optional<NodeMaintenance> maintenanceOf(PodFacts pod, List<NodeMaintenance> all) {
         Stream<NodeMaintenance> candidates = pod.mark().isPresent()
                 ? all.stream()
@@ -160,9 +160,7 @@ public final class ReleaseCheck {
                                 && (ProgressReader.holds(m)
                                         || Children.isMarkedBy(m.getMetadata().getName(), pod)))
                 : all.stream()
-                        .filter(m -> pod.leave().request().isPresent()
-                                && (Automatic.requestedBy(m).isPresent() || Intent.hasNodeName(m))
-                                && ProgressReader.holds(m))
+                        .filter(m -> pod.leave().request().isPresent() && ProgressReader.holds(m))
                         .filter(m -> (names(m, pod) && !ProgressReader.is(m, Fact.SERVES))
                                 || (Intent.hasNodeName(m)
                                         && pod.kubernetesNode()

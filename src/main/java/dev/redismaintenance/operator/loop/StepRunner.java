@@ -7,7 +7,6 @@ import dev.redismaintenance.cluster.node.NodeReport;
 import dev.redismaintenance.cluster.slots.KeyLoss;
 import dev.redismaintenance.cluster.slots.Transfer;
 import dev.redismaintenance.cluster.view.Member;
-import dev.redismaintenance.cluster.view.Placement;
 import dev.redismaintenance.gate.Room;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
@@ -40,17 +39,16 @@ public record StepRunner(Kubernetes kubernetes, Servers servers, OperatorMemory 
         RecordWriter records = new RecordWriter(kubernetes, namespace);
         // the switch over a sealed type is not in Java 17; one line a step keeps it readable
         if (step instanceof Step.TakeSnapshot s) {
-            Placement placement = placement(request, seen);
             if (s.replace().isPresent()) {
                 kubernetes.deleteSnapshot(namespace, s.replace().get());
             }
-            records.admit(placement, seen.live());
+            records.admit(seen.asked(), seen, now);
         } else if (step instanceof Step.UpdateRecord) {
             records.update(seen.live().orElseThrow());
         } else if (step instanceof Step.LeaveRecord) {
             records.leave(seen.live().orElseThrow(), request.uid());
         } else if (step instanceof Step.RecordSnapshot s) {
-            kubernetes.createSnapshot(namespace, s.name(), SnapshotMap.REQUESTED, placement(request, seen));
+            kubernetes.createSnapshot(namespace, s.name(), SnapshotMap.REQUESTED, RecordWriter.placement(seen.asked(), seen, now));
         } else if (step instanceof Step.WriteMark s) {
             kubernetes.mark(namespace, request.podName(), s.mark());
         } else if (step instanceof Step.RemoveMark) {
@@ -213,11 +211,5 @@ public record StepRunner(Kubernetes kubernetes, Servers servers, OperatorMemory 
     private static Endpoint endpoint(Observation seen, NodeId id) throws ServerException {
         return Optional.ofNullable(seen.endpoints().get(id))
                 .orElseThrow(() -> new ServerException(ServerException.Kind.Unreachable, "no pod is known for node " + id.brief()));
-    }
-
-    private static Placement placement(Request request, Observation seen) {
-        return Placement.of(seen.situation().view(), seen.situation().node().orElseThrow(), request.podName(), request.uid(), request.name(), request.now(),
-                request.reason()).without(seen.others()).withGuestsHome(seen.guests()).withSparesHome(seen.situation().lent(), seen.others())
-                .beside(seen.going(), seen.situation().lent(), seen.others());
     }
 }

@@ -8,6 +8,7 @@ import dev.redismaintenance.kubernetes.ManagingOperator;
 import dev.redismaintenance.operator.memory.ClusterMemory;
 import dev.redismaintenance.operator.observe.Observation;
 import dev.redismaintenance.operator.observe.Observer;
+import dev.redismaintenance.operator.observe.ReleaseSurvey;
 import dev.redismaintenance.operator.resource.ProgressReader;
 import dev.redismaintenance.operator.resource.ProgressRecord.Fact;
 import dev.redismaintenance.operator.underway.PendingFailovers;
@@ -15,13 +16,15 @@ import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Remembered;
 import dev.redismaintenance.plan.Situation;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Observes a pod's cluster, and adds what this process remembers of earlier observations. */
-record WishReader(Kubernetes kubernetes, Observer observer, Pace pace) {
+record WishReader(Kubernetes kubernetes, ReleaseSurvey survey, Pace pace) {
     private static final Logger LOG = LoggerFactory.getLogger(WishReader.class);
 
     /**
@@ -35,13 +38,42 @@ record WishReader(Kubernetes kubernetes, Observer observer, Pace pace) {
         }
         Situation situation = withMemory(r, seen);
         return Optional.of(new Wish(
-                r.resource(),
-                r.all(),
                 seen,
                 situation,
                 managingOperator(r, situation),
                 r.memory().phases().waited(r.now()),
                 r.memory().deferrals().get(),
+                r.now()));
+    }
+
+    /**
+     * Observes a held pod that has no NodeMaintenance. Returns empty if it is a member of another cluster than that of the pass.
+     *
+     * @param r that of the pod's worker
+     */
+    Optional<Wish> readHeld(Reconciliation r, String pod, ClusterMemory cluster, Observer.Round round)
+            throws KubernetesException {
+        Observation seen = survey.look(r.request(), pod, round);
+        if (seen.cluster() != cluster
+                && seen.situation().target().filter(node -> !node.isolated()).isPresent()) {
+            return Optional.empty();
+        }
+        PendingFailovers failovers = seen.cluster().failovers();
+        failovers.observe(seen.situation().view(), r.now());
+        Remembered remembered = new Remembered(
+                Remembered.Reverted.NOTHING,
+                false,
+                failovers.pending(),
+                failovers.elections(),
+                Set.of(),
+                List.of(),
+                Set.of());
+        return Optional.of(new Wish(
+                seen,
+                seen.situation().with(remembered),
+                Optional.empty(),
+                r.memory().phases().waited(r.now()),
+                0,
                 r.now()));
     }
 

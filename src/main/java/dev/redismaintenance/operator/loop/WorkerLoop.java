@@ -29,7 +29,7 @@ record WorkerLoop(
         Kubernetes kubernetes,
         WorkerObserver observer,
         WorkerStepRunner runner,
-        PodsWithoutMaintenance heldPods,
+        
         LeaseGuard leases,
         LoopListener listener,
         Pace pace,
@@ -54,7 +54,7 @@ record WorkerLoop(
                 return ReconcileResult.after(pace.afterStep());
             }
             Decision checked = new WriteCheck(kubernetes).ofWorker(r, seen, decided.get(0));
-            heldPods.review(r, seen, checked, result);
+            HeldPods.of(kubernetes, r.request(), r.pass().requests()).forEach(pod -> result.wake(r.namespace().itemOf(pod)));
             runner.noteGoingHome(r, seen, decided).forEach(result::wake);
             return carryOut(r, seen, checked.equals(decided.get(0)) ? decided : List.of(checked));
         } catch (KubernetesException e) {

@@ -51,7 +51,7 @@ record WorkerReporter(
             return ReconcileResult.after(pace.handover());
         }
         Decision advised = FieldAdvice.addTo(
-                GiveUpPolicy.instead(resource, decided, stalled, begun).orElse(decided), resource, r.name());
+                GiveUpPolicy.instead(resource, decided, stalled, begun).orElse(decided), r.request());
         Decision decision = new BudgetWait(kubernetes).addTo(advised, r, seen);
         NodeMaintenanceStatus status =
                 WorkerReport.of(limit.latest(), seen, decision, stalled, pace.overdue(), TimeText.of(r.now()));

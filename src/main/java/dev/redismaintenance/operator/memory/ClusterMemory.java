@@ -5,8 +5,6 @@ import dev.redismaintenance.operator.underway.LeftSlots;
 import dev.redismaintenance.operator.underway.OthersAtWork;
 import dev.redismaintenance.operator.underway.PendingFailovers;
 import dev.redismaintenance.plan.ClusterId;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
@@ -19,17 +17,11 @@ public final class ClusterMemory {
     private final LeftSlots leftSlots = new LeftSlots();
     private final CrashedServers crashedServers = new CrashedServers();
     private final Absences absences = new Absences();
-    private final Map<String, String> proposedReleases = new ConcurrentHashMap<>();
 
     ClusterMemory(ClusterId id, BooleanSupplier holdsLease, Consumer<Boolean> failoverResults) {
         this.id = id;
         this.failovers = new PendingFailovers(foreignFailovers, failoverResults);
         this.othersAtWork = new OthersAtWork(holdsLease);
-    }
-
-    /** Returns the pods without a NodeMaintenance that the next pass may release, each with the maintenance of its worker. */
-    public Map<String, String> proposedReleases() {
-        return proposedReleases;
     }
 
     public ClusterId id() {

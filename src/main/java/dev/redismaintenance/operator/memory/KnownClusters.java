@@ -26,6 +26,7 @@ public final class KnownClusters {
     private final BooleanSupplier holdsLease;
     private final Consumer<Boolean> failoverResults;
     private final Map<ClusterMemory, Members> clusters = new LinkedHashMap<>();
+    private final ClusterMemory unassigned;
     private long created;
 
     private record Members(Set<NodeId> nodes, Set<String> pods, Instant seen) {}
@@ -33,11 +34,17 @@ public final class KnownClusters {
     KnownClusters(BooleanSupplier holdsLease, Consumer<Boolean> failoverResults) {
         this.holdsLease = holdsLease;
         this.failoverResults = failoverResults;
+        this.unassigned = new ClusterMemory(new ClusterId(0), holdsLease, failoverResults);
     }
 
     /** Returns the memory for a cluster that was not observed yet. */
     public synchronized ClusterMemory unknown() {
         return new ClusterMemory(new ClusterId(++created), holdsLease, failoverResults);
+    }
+
+    /** Returns the cluster whose pass works on a pod without a NodeMaintenance. All pods of no known cluster share one pass. */
+    public ClusterMemory passOf(String pod) {
+        return ofPod(pod).orElse(unassigned);
     }
 
     /** Returns the cluster in which the pod was last seen. */

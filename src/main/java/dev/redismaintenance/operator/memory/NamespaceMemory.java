@@ -87,6 +87,11 @@ public record NamespaceMemory(
         return new WorkItem.Cluster(name, cluster.orElseThrow());
     }
 
+    /** Returns the item whose pass works on a pod without a NodeMaintenance. */
+    public WorkItem itemOf(String pod) {
+        return new WorkItem.Cluster(name, clusters.passOf(pod));
+    }
+
     /** Returns the known resources of the item with their names and UIDs only, which is enough for an event. */
     public List<NodeMaintenance> referencesTo(WorkItem item) {
         List<NodeMaintenance> references = new ArrayList<>();

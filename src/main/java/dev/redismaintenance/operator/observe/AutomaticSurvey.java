@@ -99,9 +99,9 @@ record AutomaticSurvey(
     /** Returns the replicas on the primary's own worker that it waits for. Without that wait, its slots would move. */
     private Set<NodeId> moving(Situation s, Set<NodeId> overdue) throws KubernetesException {
         Set<NodeId> moving = new HashSet<>();
-        boolean exists = self.state().generation().isPresent();
+
         // a primary waits for a replica that has not begun to move only until its own maintenance stalls
-        boolean waits = exists && !self.stage().stalled() && self.stage() != Stage.MOVING_SLOTS;
+        boolean waits = self.isSaved() && !self.stage().stalled() && self.stage() != Stage.MOVING_SLOTS;
         Optional<Member> primary =
                 s.target().filter(node -> node.voter() && !s.hasLeft() && self.wants() && self.scope() == Scope.PART);
         for (Member replica : primary.map(p -> s.view().replicasOf(p.id())).orElse(List.of())) {

@@ -126,7 +126,7 @@ record ReadFailure(
         return pod.running() && pod.ip().isPresent();
     }
 
-    /** Returns whether only other nodes can tell what the pod is. A server that refuses the operator may be a replica, and need not be held. */
+    /** Returns whether only other nodes can tell what the pod is. A server that refuses the operator may be just a replica. */
     static boolean needsWitnesses(
             MaintenanceRequest request, PodFacts pod, MemberSearch members, ConnectionChoice chosen) {
         return members.isSilent(pod)

@@ -8,21 +8,16 @@ import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.TargetNode;
 import dev.redismaintenance.plan.Trouble;
-import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
 
 /** Observes a pod for the decision about its release, also if only its worker has a NodeMaintenance. */
 public record ReleaseSurvey(Kubernetes kubernetes, Observer observer, PodClassifier classifier) {
 
     /** @param asked the request of the pod, or that of its worker */
-    public Observation look(
-            MaintenanceRequest asked, String pod, List<MaintenanceRequest> all, Instant now, ServerAnswers answers)
-            throws KubernetesException {
-        Observation seen =
-                observer.begin(all, now, answers).look(asked.isOfWorker() ? asked.forPod(pod) : asked, false);
+    public Observation look(MaintenanceRequest asked, String pod, Observer.Round round) throws KubernetesException {
+        Observation seen = round.look(asked.isOfWorker() ? asked.forPod(pod) : asked, false);
         Situation s = seen.situation();
-        if (!asked.isOfWorker() || s.target().isPresent() || !isIgnored(asked, pod, s, answers)) {
+        if (!asked.isOfWorker() || s.target().isPresent() || !isIgnored(asked, pod, s, round.answers())) {
             return seen;
         }
         Trouble noNode = new Trouble(Reason.NotAClusterMember, "pod " + pod + " is no cluster node");

@@ -1,6 +1,5 @@
 package dev.redismaintenance.operator.resource;
 
-import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.cluster.text.ShellText;
 import dev.redismaintenance.plan.Decision;
 import java.util.regex.Matcher;
@@ -17,11 +16,11 @@ public final class FieldAdvice {
 
     private FieldAdvice() {}
 
-    /** @param owner the name of the worker's maintenance, which hands its spec on, or else that of the resource */
-    public static Decision addTo(Decision decision, NodeMaintenance resource, String owner) {
-        return decision.holds() && Automatic.is(resource)
-                ? decision.saying(
-                        addTo(decision.message(), resource.getMetadata().getNamespace(), owner))
+    /** The advice names the maintenance of the worker, which hands its spec on. */
+    public static Decision addTo(Decision decision, MaintenanceRequest asked) {
+        return decision.holds() && asked.automatic()
+                ? decision.saying(addTo(
+                        decision.message(), asked.namespace(), asked.root().name()))
                 : decision;
     }
 

@@ -9,6 +9,7 @@ import dev.redismaintenance.cluster.text.TimeText;
 import dev.redismaintenance.gate.Overrides;
 import dev.redismaintenance.operator.resource.ProgressRecord.Fact;
 import dev.redismaintenance.operator.resource.ProgressRecord.Text;
+import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Request;
 import dev.redismaintenance.plan.Scope;
 import dev.redismaintenance.plan.Stage;
@@ -65,6 +66,7 @@ public record MaintenanceRequest(
      *
      * @param generation empty if no resource exists
      * @param holds other requests have to respect it
+     * @param byEarlierVersion a version has worked on it that kept nodes from promotion
      * @param goingHome the UIDs of the pods that a worker wants to evict for their return
      */
     public record State(
@@ -74,10 +76,11 @@ public record MaintenanceRequest(
             boolean holds,
             ProgressRecord progress,
             Set<String> goingHome,
-            Optional<ServerRun> run) {
+            Optional<ServerRun> run,
+            boolean byEarlierVersion) {
 
         private static final State UNSAVED = new State(
-                Optional.empty(), false, Stage.ENTERING, true, ProgressRecord.NONE, Set.of(), Optional.empty());
+                Optional.empty(), false, Stage.ENTERING, true, ProgressRecord.NONE, Set.of(), Optional.empty(), false);
     }
 
     /** Reads all NodeMaintenances of a namespace. */
@@ -123,7 +126,8 @@ public record MaintenanceRequest(
                         ProgressReader.holds(m),
                         ProgressReader.record(m),
                         GoingHomeNotes.of(m),
-                        RunNotes.of(m)));
+                        RunNotes.of(m),
+                        EarlierStatus.mayHaveForbiddenPromotion(m)));
     }
 
     /** Returns the request that a drain of the worker would make. */
@@ -155,8 +159,24 @@ public record MaintenanceRequest(
         NodeMaintenanceSpec off = Serialization.clone(asked);
         off.setMode(Mode.Off);
         off.setDryRun(true);
-        State ending = new State(state.generation(), false, Stage.RETURNING, false, progress(), Set.of(), state.run());
+        State ending =
+                new State(state.generation(), false, Stage.RETURNING, false, progress(), Set.of(), state.run(), false);
         return new MaintenanceRequest(namespace, name, uid, created, off, origin, owner, ending);
+    }
+
+    /** Returns whether a NodeMaintenance exists for it. */
+    public boolean isSaved() {
+        return state.generation().isPresent();
+    }
+
+    /** Returns whether the resource has what its present spec asks for: it is in maintenance, or restored. */
+    public boolean isReady() {
+        return (stage() == Stage.RELEASED || stage() == Stage.ENDED) && !state.deleted();
+    }
+
+    /** Returns whether the present spec is stalled for this reason. */
+    public boolean isStalledBy(Reason reason) {
+        return isAnswered() && progress().stalledBy().equals(Optional.of(reason));
     }
 
     public boolean wants() {

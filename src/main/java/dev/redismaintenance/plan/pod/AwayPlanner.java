@@ -88,24 +88,7 @@ public final class AwayPlanner {
         return Reunion.next(s)
                 .or(() -> Membership.mend(s, node.id()))
                 .or(succession::goOn)
-                .or(() -> replicate(node));
-    }
-
-    /** A node that someone has given slots, or attached to another shard, stays as it is. */
-    private Optional<Decision> replicate(Member node) {
-        return RecordedShard.primary(s.toRestore())
-                .filter(owner -> node.role() == Role.PRIMARY
-                        && !ChangesByOthers.exist(s)
-                        && !node.voter()
-                        && !s.lent().contains(node.id()))
-                .map(owner -> Decisions.replicate(
-                        s,
-                        node.id(),
-                        owner.id(),
-                        s.awayWithoutTarget(),
-                        Set.of(node.id()),
-                        Reason.RestoringShards,
-                        node.name() + " becomes a replica of " + owner.name()));
+                .or(() -> RecordedShard.rejoin(s, node));
     }
 
     private Optional<Decision> unmark() {

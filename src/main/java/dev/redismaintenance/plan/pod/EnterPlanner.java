@@ -77,7 +77,8 @@ public final class EnterPlanner {
         EnterPlanner planner = new EnterPlanner(situation, request);
         Decision next = Stream.<Supplier<Optional<Decision>>>of(
                         planner::find, planner::admit, planner::snapshot, planner::close, planner::unreadable, planner::stopMoves,
-                        planner::reunite, planner::mend, planner::lastCopy, planner::finishHalfWay, planner::giveUpSlots,
+                        planner::reunite, planner::mend,
+                        planner::rejoin, planner::lastCopy, planner::finishHalfWay, planner::giveUpSlots,
                         planner::gatherReplicas, planner::moveReplicaDuty)
                 .flatMap(step -> step.get().stream()).findFirst().orElseGet(planner::settle);
         return new ArrivingPods(situation).awaitInstead(HoldAdvice.addTo(UpdateAdvice.addTo(next, situation), situation));
@@ -214,6 +215,14 @@ public final class EnterPlanner {
         return s.node().filter(id -> !cutOff.equals(Optional.of(id))).flatMap(id -> Membership.mend(s, id))
                 .or(() -> s.recorded().flatMap(r -> new Succession(s, r).goOn()))
                 .or(() -> s.loans().stream().flatMap(l -> Membership.mend(s, l.spare()).stream()).findFirst());
+    }
+
+    /** A pod that only restarts or moves is restored when its successor is ready, and a readiness probe may ask for replication. */
+    private Optional<Decision> rejoin() {
+        boolean successor = s.recorded().filter(r -> !r.predecessors().isEmpty() && !r.slotsMoved()).isPresent();
+        boolean awaited = s.pod().filter(pod -> !pod.ready() && !pod.terminating() && pod.leave().request().isEmpty()).isPresent();
+        return s.target().filter(node -> request.scope() == Scope.MOVE && successor && awaited && node.reachable())
+                .flatMap(node -> RecordedShard.rejoin(s, node));
     }
 
     private Optional<Decision> lastCopy() {

@@ -1,12 +1,18 @@
 package dev.redismaintenance.plan.pod;
 
 import dev.redismaintenance.cluster.NodeId;
+import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.SlotRanges;
 import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.cluster.view.Placement;
+import dev.redismaintenance.plan.ChangesByOthers;
+import dev.redismaintenance.plan.Decision;
+import dev.redismaintenance.plan.Decisions;
+import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.RecordedNodes;
 import dev.redismaintenance.plan.Situation;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** Finds the shard that a snapshot has for its node. After a rebalance, the shard has other slots, and its nodes lead to it. */
@@ -28,5 +34,22 @@ final class RecordedShard {
                 .flatMap(id -> s.view().primaryOf(nodes.id(id)).stream())
                 .filter(primary -> primary.slots().intersects(slots))
                 .findFirst();
+    }
+
+    /** Makes an empty node a replica of its shard again. A node that someone has given slots, or attached elsewhere, stays as it is. */
+    static Optional<Decision> rejoin(Situation s, Member node) {
+        return primary(s.toRestore())
+                .filter(owner -> node.role() == Role.PRIMARY
+                        && !ChangesByOthers.exist(s)
+                        && !node.voter()
+                        && !s.lent().contains(node.id()))
+                .map(owner -> Decisions.replicate(
+                        s,
+                        node.id(),
+                        owner.id(),
+                        s.awayWithoutTarget(),
+                        Set.of(node.id()),
+                        Reason.RestoringShards,
+                        node.name() + " becomes a replica of " + owner.name()));
     }
 }

@@ -78,7 +78,7 @@ public final class ReleasePlanner {
         if (!request.isSteady() || s.remembered().failover().isPresent()) {
             return Release.Cause.AWAITS_MAINTENANCE;
         }
-        if ((cost == DeletionCost.NOTHING && !awaitsSnapshot(s, request)) || cost == DeletionCost.VOLUME) {
+        if (cost == DeletionCost.NOTHING || cost == DeletionCost.VOLUME) {
             return Release.Cause.UNNEEDED;
         }
         boolean stalled = request.progress() == ReleaseRequest.Progress.STALLED && request.hold() != Hold.TURN;
@@ -88,13 +88,6 @@ public final class ReleasePlanner {
         return request.is(LeaveRequest.Kind.Update) && updatedWithoutCopy(s).isPresent()
                 ? Release.Cause.AWAITS_COPY
                 : Release.Cause.UNNEEDED;
-    }
-
-    /** An empty member may restart without its files. Only the snapshot of its maintenance leads its successor back into the cluster. */
-    private static boolean awaitsSnapshot(Situation s, ReleaseRequest request) {
-        return request.hold() == Hold.TURN
-                && !s.begun()
-                && s.target().filter(Member::reachable).isPresent();
     }
 
     /** A drain that a primary holds up gains nothing from a replica's eviction, and a local volume would keep that copy down meanwhile. */

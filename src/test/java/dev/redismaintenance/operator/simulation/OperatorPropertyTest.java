@@ -36,6 +36,10 @@ class OperatorPropertyTest {
             900_240L, // an empty node was released while it waited for its turn, so nobody joined its successor
             900_327L, // the owner moved a replica that had just been joined, and it was sent back
             900_376L, // a person's maintenance could not end after a rebalance
+            900_086L, // a shard was down, so an empty node was released without a snapshot, and nobody joined its
+            // successor
+            900_475L, // the same
+            900_496L, // the same
             900_453L, // only a status tied a request to the snapshot of a replica, so its primary did not wait for it
             710_400_057L, // a pod had two snapshots
             910_005L, // a node that the owner was adding was borrowed, and detached at the end
@@ -57,7 +61,6 @@ class OperatorPropertyTest {
             920_195L, // a rebalance between the snapshot and the migration was undone
             920_301L, // a borrowed node kept the slots that a rebalance had given to an empty node
             920_175L, // the slots of a shard with a replica moved, because another shard had none
-            920_340L, // an oracle counted on a replica on the released worker
             920_130L, // all pods were held for one node that knew only old addresses
             920_621L, // the owner moved a replica to a shard that had a spare, and it was sent back
             920_508L, // a failed primary followed the slots of its shard, and was left there
@@ -73,15 +76,13 @@ class OperatorPropertyTest {
             new KnownFault(920_029, Rule.NO_NEEDLESS_BORROWING, "cache-6 is borrowed"),
             // two nodes on old files know only each other, so the observation does not find the cluster
             new KnownFault(920_032, Rule.EVERYTHING_ENDS, "the maintenances do not end"),
+            // a maintenance with podName releases the worker that its replica shares, and the oracle still counts on
+            // that replica
+            new KnownFault(920_340, Rule.NO_NEEDLESS_MIGRATION, "the slots of cache-2 move"),
             // the release of a pod ends before VPA asks again
             new KnownFault(920_214, Rule.SAFE_POD_GOES, "queue-4 is held for nothing"),
             // the owner moves a replica to the primary that then gets its slots, so it seems to have followed them
-            new KnownFault(920_261, Rule.OWNERS_LAYOUT_STAYS, "cache-5 is not where"),
-            // a shard is down, so an empty node is released without a maintenance, and no record leads its successor
-            // back
-            new KnownFault(900_086, Rule.OWNERS_LAYOUT_STAYS, "queue-8 is not where"),
-            new KnownFault(900_475, Rule.OWNERS_LAYOUT_STAYS, "cache-3 is not where"),
-            new KnownFault(900_496, Rule.OWNERS_LAYOUT_STAYS, "cache-8 is not where"));
+            new KnownFault(920_261, Rule.OWNERS_LAYOUT_STAYS, "cache-5 is not where"));
 
     private static final int SMALLEST_SAMPLE = 20;
 

@@ -288,6 +288,11 @@ class ReleaseTest {
         namespace.seconds(200);
 
         assertEquals(List.of("cache-5"), namespace.pods.scheduler().evictions());
+        assertTrue(namespace.takeRefusals().get("cache-4").contains("NodeMaintenance cache-5 is stalled"));
+
+        namespace.kubernetes.change("cache-5", spec -> spec.setSkipShardsRestore(true));
+        namespace.seconds(200);
+        assertEquals(List.of("cache-5"), namespace.pods.scheduler().evictions());
         assertTrue(namespace.takeRefusals().get("cache-4").contains("until cache-5 has a copy"));
     }
 

@@ -31,8 +31,6 @@ public enum Exemption {
     /** All replicas are on the primary's worker, and no other worker takes them. */
     REPLICAS_CANNOT_LEAVE_WORKER(Rule.NO_NEEDLESS_MIGRATION),
 
-    /** A person's maintenance names only the primary's pod, and all replicas share the worker that it releases. Nothing moves them. */
-    POD_MAINTAINED_BESIDE_ITS_REPLICAS(Rule.NO_NEEDLESS_MIGRATION),
     /** Every replica waits for a worker whose drain is held by a primary that lacks its own replica, so neither could go on. */
     DRAINS_WAIT_FOR_EACH_OTHER(Rule.NO_NEEDLESS_MIGRATION),
 

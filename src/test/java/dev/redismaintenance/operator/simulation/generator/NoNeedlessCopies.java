@@ -123,11 +123,7 @@ final class NoNeedlessCopies implements Oracle {
         boolean tied = replicas.stream()
                 .allMatch(replica -> pods.machineOf(replica).equals(worker)
                         && pods.scheduler().elsewhere(replica).isEmpty());
-        boolean beside = personsMaintenances(List.of(source)).anyMatch(spec -> source.equals(spec.getPodName()))
-                && !pods.cordoned(worker)
-                && replicas.stream().allMatch(replica -> pods.machineOf(replica).equals(worker));
         if (!replicas.isEmpty()
-                && !run.findings.exempts(Exemption.POD_MAINTAINED_BESIDE_ITS_REPLICAS, beside)
                 && !run.findings.exempts(Exemption.REPLICAS_CANNOT_LEAVE_WORKER, tied)
                 && !run.findings.exempts(
                         Exemption.DRAINS_WAIT_FOR_EACH_OTHER,
