@@ -56,7 +56,10 @@ record StatusLimit(Reconciliation r, Pace pace) {
             return Outcomes.differ(stored, status);
         }
         ProgressRecord before = ProgressReader.record(stored);
-        boolean underWay = next.stage() == Stage.ENTERING || next.stage() == Stage.RETURNING;
+        // a pod that has left releases no worker
+        boolean underWay = next.stage() == Stage.ENTERING
+                || next.stage() == Stage.RETURNING
+                || (next.is(Fact.LEFT) && next.stage().servesNothing());
         boolean withdraws = before.stage() == Stage.RELEASED && !before.is(Fact.LEFT) && !next.is(Fact.LEFT);
         return next.stage().stalled()
                 || Reported.is(stored, ConditionType.Stalled)

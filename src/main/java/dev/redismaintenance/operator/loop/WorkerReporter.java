@@ -99,7 +99,9 @@ record WorkerReporter(
     /** The status of a pod follows its progress within moments, and the worker's status quotes it. */
     private static boolean lagsBehindProgress(NodeMaintenance pod) {
         Stage stage = ProgressReader.of(pod);
-        return (stage == Stage.RELEASED && !Reported.is(pod, ConditionType.Ready))
+        return (stage == Stage.RELEASED
+                        && !ProgressReader.is(pod, ProgressRecord.Fact.LEFT)
+                        && !Reported.is(pod, ConditionType.Ready))
                 || (stage.stalled() && !Reported.is(pod, ConditionType.Stalled));
     }
 
