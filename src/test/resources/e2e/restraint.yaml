@@ -29,7 +29,7 @@ spec:
               exec ${PROGRAM} --cluster-enabled yes --dir /data --protected-mode no --cluster-node-timeout 5000 \
                 --save "" --rdb-del-sync-files yes --repl-diskless-sync-delay 0 ${OPTIONS}
           ports: [{ name: client, containerPort: 6379 }]
-          readinessProbe: { tcpSocket: { port: 6379 }, periodSeconds: 2 }
+          readinessProbe: { ${PROBE}, periodSeconds: 2 }
           resources: { requests: { cpu: 10m, memory: 32Mi }, limits: { memory: 256Mi } }
           volumeMounts: [${MOUNTS}]
       volumes: [${VOLUMES}]

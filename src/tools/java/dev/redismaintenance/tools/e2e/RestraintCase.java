@@ -25,7 +25,10 @@ enum RestraintCase {
     ONLY_POD(run -> new CauseSteps(run).onlyPod()),
     FAILED_BUDGET(run -> new CauseSteps(run).failedBudget()),
     FAILED_NEW_BUDGET(run -> new CauseSteps(run).failedNewBudget()),
-    NO_MASTERAUTH(run -> new CauseSteps(run).noMasterauth());
+    NO_MASTERAUTH(run -> new CauseSteps(run).noMasterauth()),
+    UNJOINED_POD(run -> new RequestSteps(run).unjoinedPod()),
+    SILENT_PRIMARY(run -> new RequestSteps(run).silentPrimary()),
+    READINESS_PROBE(run -> new RequestSteps(run).readinessProbe());
 
     private final Consumer<RestraintRun> steps;
 

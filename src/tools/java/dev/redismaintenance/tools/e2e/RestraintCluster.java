@@ -42,6 +42,8 @@ final class RestraintCluster {
             "",
             "OPTIONS",
             "",
+            "PROBE",
+            "tcpSocket: { port: 6379 }",
             "VOLUMES",
             "",
             "MOUNTS",
