@@ -223,7 +223,7 @@ final class PodEvictor {
         String message = "pod " + step.pod() + " cannot be evicted: " + eviction.message() + ". It serves nothing";
         return Optional.of(
                 lasts
-                        ? Decisions.refuse(Reason.BudgetRefuses, message + nextStep(r, pod))
+                        ? Decisions.refuse(Reason.BudgetRefuses, message + nextStep(r))
                         : Decisions.wait(Reason.BudgetRefuses, message + outlook(owner)));
     }
 
@@ -256,11 +256,11 @@ final class PodEvictor {
                 : ifItLasts + "the pod returns to service where it is";
     }
 
-    private static String nextStep(Reconciliation r, String pod) {
+    /** The advice is not to delete the pod, because the pod may serve again by the time that somebody follows it. */
+    private static String nextStep(Reconciliation r) {
         return Intent.wants(r.resource())
                 ? ". The operator does not delete it, and continues when the budget allows the eviction. Bring back the other pods "
-                        + "that the budget counts, or run kubectl delete pod " + pod + " -n "
-                        + r.namespace().name()
+                        + "that the budget counts, or let the budget allow more"
                 : "";
     }
 

@@ -36,8 +36,7 @@ class OperatorPropertyTest {
             900_240L, // an empty node was released while it waited for its turn, so nobody joined its successor
             900_327L, // the owner moved a replica that had just been joined, and it was sent back
             900_376L, // a person's maintenance could not end after a rebalance
-            900_086L, // a shard was down, so an empty node was released without a snapshot, and nobody joined its
-            // successor
+            900_086L, // a shard was down, so an empty node was released without a snapshot
             900_475L, // the same
             900_496L, // the same
             900_453L, // only a status tied a request to the snapshot of a replica, so its primary did not wait for it
@@ -66,6 +65,8 @@ class OperatorPropertyTest {
             920_508L, // a failed primary followed the slots of its shard, and was left there
             920_643L, // the same, after the taker of the slots had failed over to a new ID
             920_509L, // no replica of a lost primary was elected, and the status named no way out
+            920_032L, // two nodes on old files knew only each other
+            920_474L, // the advice was to delete a running pod that a budget kept
             910_192L // a replica that had followed the slots kept another replica from returning
             );
 
@@ -74,10 +75,7 @@ class OperatorPropertyTest {
             new KnownFault(920_023, Rule.SAFE_POD_GOES, "cache-4 is held for nothing"),
             // the owner moves a replica to a shard whose own replica is away, which looks like a migration
             new KnownFault(920_029, Rule.NO_NEEDLESS_BORROWING, "cache-6 is borrowed"),
-            // two nodes on old files know only each other, so the observation does not find the cluster
-            new KnownFault(920_032, Rule.EVERYTHING_ENDS, "the maintenances do not end"),
-            // a maintenance with podName releases the worker that its replica shares, and the oracle still counts on
-            // that replica
+            // a maintenance with podName releases the worker of its replica, on which the oracle still counts
             new KnownFault(920_340, Rule.NO_NEEDLESS_MIGRATION, "the slots of cache-2 move"),
             // the release of a pod ends before VPA asks again
             new KnownFault(920_214, Rule.SAFE_POD_GOES, "queue-4 is held for nothing"),

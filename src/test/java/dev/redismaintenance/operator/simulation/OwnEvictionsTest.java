@@ -303,7 +303,7 @@ class OwnEvictionsTest {
         waitFor(Duration.ofMinutes(5));
         assertTrue(world.stalled(NAME));
         assertSays("PodDisruptionBudget cache refuses");
-        assertSays("kubectl delete pod cache-3 -n cache");
+        assertSays("Bring back the other pods that the budget counts, or let the budget allow more");
         scheduler.fitsOnly("cache-3", "worker-2");
         scheduler.budget(1);
         turns(world, operator, 30);
