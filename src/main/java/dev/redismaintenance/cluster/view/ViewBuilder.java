@@ -80,6 +80,8 @@ public final class ViewBuilder {
 
         Map<NodeId, Member> members = new TreeMap<>();
         shared.view().ifPresent(view -> ids.forEach(id -> view.row(id)
+                // a node that most have forgotten knows its role better than a server that has missed the FORGET
+                .or(() -> probeOf(id).flatMap(Probe::report).map(NodeReport::own))
                 .or(() -> views.stream().flatMap(v -> v.row(id).stream()).findFirst())
                 .ifPresent(row -> members.put(id, member(row, failing)))));
         probes.forEach(p -> p.report().filter(NodeReport::alone)
