@@ -13,7 +13,7 @@ import java.util.Optional;
  * @param since        when its pod was closed, as was noted, for a pod that has lost its mark; now where it was not closed yet
  * @param scope        what goes together with it
  * @param relief       when another node takes its replica duty over
- * @param replicaUntil when the node was last a replica in this maintenance, by the status; now where the status says that it is one
+ * @param replicaUntil when the node was last a replica in this maintenance, as was stored; now if it still was at the last observation
  */
 public record Request(String name, String uid, String podName, String reason, String now, String since, boolean overwriteSnapshot,
                       Optional<Boolean> demoteNode, boolean evictHaReplica, boolean skipShardsRestore, Scope scope,

@@ -55,7 +55,7 @@ record NextProgress(NodeMaintenance resource, Decision decision, boolean stalled
                 .map(Recorded::snapshot)
                 .or(() -> before.get(Text.SNAPSHOT).filter(name -> unseen));
         boolean failover = !Intent.dryRun(resource)
-                && (decision instanceof Decision.Act act && act.step() instanceof Step.Handover
+                && ((decision instanceof Decision.Act act && act.step() instanceof Step.Handover)
                         || (before.is(Fact.FAILOVER) && AFTER_FAILOVER.contains(decision.reason())));
         // the roles change until a failover has settled, and are not worth a write until then
         Optional<Member> slotless = s.target().filter(node -> entering && s.begun() && !failover && !node.voter());
@@ -98,7 +98,7 @@ record NextProgress(NodeMaintenance resource, Decision decision, boolean stalled
         boolean undone =
                 isReady() && !entering && (before.is(Fact.UNDONE) || decision.reason() != Reason.NotInMaintenance);
         boolean disowns = decision instanceof Decision.Act act && act.step() instanceof Step.DisownCordon;
-        boolean leaving = Intent.dryRun(resource) && !done ? before.is(Fact.LEAVING) : !entering && (!done || undone);
+        boolean leaving = (Intent.dryRun(resource) && !done) ? before.is(Fact.LEAVING) : !entering && (!done || undone);
         Set<Fact> facts = ProgressRecord.holding(Map.of(
                 Fact.CLOSED,
                 done ? entering : begun,

@@ -21,8 +21,7 @@ record ProgressWriter(Kubernetes kubernetes) {
 
     /**
      * Returns whether the record has to be stored now. Others act on the stage, and on whether a pod has left. Short steps on a pod that
-     * serves elsewhere do not concern them. The other facts can be
-     * observed again, so they wait for the next status.
+     * serves elsewhere do not concern them. The other facts can be observed again, so they wait for the next status.
      *
      * @param withStatus a status follows, which would count as that of an earlier version if no record existed
      */

@@ -48,7 +48,6 @@ record StatusLimit(Reconciliation r, Pace pace) {
         return skips;
     }
 
-    /** The resource is gone in a moment, and that of its worker reports the end. */
     private boolean isNews(NodeMaintenanceStatus status, ProgressRecord next) {
         NodeMaintenance stored = r.resource();
         if (next.stage() == Stage.ENDED && stored.isMarkedForDeletion() && !Intent.hasNodeName(stored)) {

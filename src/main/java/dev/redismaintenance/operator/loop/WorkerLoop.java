@@ -29,7 +29,6 @@ record WorkerLoop(
         Kubernetes kubernetes,
         WorkerObserver observer,
         WorkerStepRunner runner,
-        
         LeaseGuard leases,
         LoopListener listener,
         Pace pace,

@@ -271,7 +271,7 @@ public final class StatusReport {
         if (decision.reason() == Reason.SnapshotRecorded) {
             return wanted.flatMap(w -> w.found().map(p -> new SnapshotStatus(w.name(), p.takenAt(), SnapshotOrigin.Requested)));
         }
-        // A status that names a snapshot keeps the pod in maintenance, so a dry run must not join that of another maintenance.
+        // A dry run only watches the snapshot of another maintenance.
         return s.recorded().filter(Recorded::thisActivation).filter(r -> r.admission().listed() || !entering || !Intent.dryRun(resource))
                 .map(r -> new SnapshotStatus(r.snapshot(), r.placement().takenAt(), origin(r)));
     }

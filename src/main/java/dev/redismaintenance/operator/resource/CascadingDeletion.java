@@ -50,7 +50,7 @@ public final class CascadingDeletion {
         return copy;
     }
 
-    /** A pod that began to return before its owner was deleted goes on.  */
+    /** A pod that began to return before its owner was deleted goes on. */
     private static boolean hasTurn(NodeMaintenance child) {
         return !child.getSpec().getMode().enters()
                 || (isDeleted(child) && ProgressReader.record(child).stage().returns());

@@ -45,7 +45,7 @@ public final class PendingFailovers {
         pending = pending.map(failover -> failover.deniedBecause(why));
     }
 
-    /** Records a failover to or from this node that, by the status, an earlier process was about to request. */
+    /** Records a failover to or from this node that, by its stored progress, an earlier process was about to request. */
     public synchronized void inherit(
             String maintenance, NodeId node, boolean takesBack, ClusterView view, Instant now) {
         foreign.inherited(node, now);

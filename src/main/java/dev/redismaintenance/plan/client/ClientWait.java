@@ -12,7 +12,7 @@ import java.util.Optional;
  * Withholds the release of a pod while clients may still depend on it. A pod that was released is never taken back for this.
  *
  * @param limit counts from {@code slotsGone}; zero never waits
- * @param released the status or the label has already said that the pod may stop
+ * @param released the stored progress or the label has already said that the pod may stop
  */
 public record ClientWait(Duration limit, Instant slotsGone, boolean released) {
     public static final int LONGEST_SECONDS = 3600;

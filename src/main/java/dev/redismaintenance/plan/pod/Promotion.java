@@ -57,7 +57,7 @@ public final class Promotion {
                                 + ", and then looks for another way"));
     }
 
-    /** Detects an election that the status has missed. Each election raises the winner's epoch (clusterHandleSlaveFailover). */
+    /** Detects an election that no observation has seen. Each election raises the winner's epoch (clusterHandleSlaveFailover). */
     private static boolean elected(Situation s) {
         Placement recorded = s.recorded().orElseThrow().placement();
         Member node = s.target().orElseThrow();

@@ -22,7 +22,7 @@ public final class RepeatedCopies {
     private RepeatedCopies() {}
 
     /**
-     * @param reported the status has this refusal already, perhaps from a process that has counted for longer
+     * @param reported this refusal is stored already, perhaps from a process that has counted for longer
      * @param otherOperator sentences about another operator that may be the cause
      */
     public static Decision explain(Decision planned, Situation s, boolean reported, Optional<String> otherOperator) {
