@@ -183,7 +183,7 @@ public enum Reason {
     BudgetRefuses(Hold.SHARD,
             "A PodDisruptionBudget blocks the eviction of a pod that serves nothing.",
             "Wait: after 10 seconds the operator deletes the pod. In an automatic maintenance, or if deleting is switched off, it does "
-                    + "not: bring back the other pods that the budget counts, or delete the pod yourself."),
+                    + "not: bring back the other pods that the budget counts, or let the budget allow more."),
     BudgetTooSmall(Hold.NOTHING,
             "A PodDisruptionBudget of yours would keep a drain from ending. Usually an evicted pod cannot start elsewhere, and uses it up. "
                     + "No data is copied for such a drain.",
