@@ -63,11 +63,11 @@ public record FailClosedSource(FailClosed mode, DrainInput cache, Kubernetes kub
             return present;
         }
         try {
-            Set<String> maintained = mode == FailClosed.Held ? cachedMaintained(namespace) : Set.of();
+            Set<String> maintained = mode == FailClosed.Held ? cachedMaintained(namespace, present) : Set.of();
             Set<Workload> next = new HashSet<>(
                     mode.select(new FailClosed.Namespace(namespace, optedIn(namespace), sets, maintained), present));
             if (!next.containsAll(present)) {
-                mode.select(read(namespace), present).stream()
+                mode.select(read(namespace, present), present).stream()
                         .filter(present::contains)
                         .forEach(next::add);
             }
@@ -79,10 +79,10 @@ public record FailClosedSource(FailClosed mode, DrainInput cache, Kubernetes kub
     }
 
     /** The pods are read before the maintenances, because a request ends with its pod while its maintenance goes on. */
-    private FailClosed.Namespace read(String namespace) throws KubernetesException {
+    private FailClosed.Namespace read(String namespace, Set<Workload> present) throws KubernetesException {
         Set<String> sets = fresh.statefulSets(namespace);
         List<PodFacts> pods = fresh.pods(namespace, sets);
-        List<NodeMaintenance> running = running(fresh.maintenances(namespace));
+        List<NodeMaintenance> running = running(fresh.maintenances(namespace), present);
         List<Snapshot> snapshots = new ArrayList<>();
         for (String name : snapshotNames(running)) {
             kubernetes.snapshot(namespace, name).ifPresent(snapshots::add);
@@ -90,8 +90,8 @@ public record FailClosedSource(FailClosed mode, DrainInput cache, Kubernetes kub
         return new FailClosed.Namespace(namespace, pods, sets, maintained(running, snapshots));
     }
 
-    private Set<String> cachedMaintained(String namespace) throws KubernetesException {
-        List<NodeMaintenance> running = running(kubernetes.maintenances(namespace));
+    private Set<String> cachedMaintained(String namespace, Set<Workload> present) throws KubernetesException {
+        List<NodeMaintenance> running = running(kubernetes.maintenances(namespace), present);
         Set<String> names = snapshotNames(running);
         List<Snapshot> snapshots = names.isEmpty()
                 ? List.of()
@@ -107,11 +107,18 @@ public record FailClosedSource(FailClosed mode, DrainInput cache, Kubernetes kub
                 .toList();
     }
 
-    /** Returns the maintenances of pods that have begun and not ended. Before that, the request or the label of the pod counts. */
-    private static List<NodeMaintenance> running(List<NodeMaintenance> maintenances) {
+    /**
+     * Returns the maintenances of pods that have begun and not ended. A maintenance that has not begun adds no workload. It keeps a present
+     * workload, because the request on its pod ends with that pod.
+     */
+    private static List<NodeMaintenance> running(List<NodeMaintenance> maintenances, Set<Workload> present) {
         return maintenances.stream()
-                .filter(m -> ProgressReader.hasBegun(m) && ProgressReader.of(m) != Stage.ENDED)
-                .filter(maintenance -> maintenance.getSpec().getPodName() != null)
+                .filter(m -> m.getSpec().getPodName() != null && ProgressReader.of(m) != Stage.ENDED)
+                .filter(m -> ProgressReader.hasBegun(m)
+                        || (ProgressReader.holds(m)
+                                && present.stream()
+                                        .anyMatch(workload ->
+                                                workload.has(m.getSpec().getPodName()))))
                 .toList();
     }
 
