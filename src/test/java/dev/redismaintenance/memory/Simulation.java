@@ -332,7 +332,10 @@ public final class Simulation {
         boolean samePod = other.pod().equals(asking.pod());
         Optional<String> machine = begun ? Optional.ofNullable(snapshots.get(other.pod())).filter(s -> inUse(s, other))
                 .map(s -> s.placement().own()).flatMap(Position::kubernetesNode) : Optional.empty();
-        return new Peer(other.name(), other.pod(), node(other.pod(), own), machine, Peer.Is.of(Map.of(Peer.Is.WANTING, other.wants(),
+        // as in PodRecords, a request does not join the snapshot of a pod that is restored
+        boolean awaitsAdmission = samePod && !asking.wants() && !begun;
+        return new Peer(other.name(), other.pod(), node(other.pod(), own), machine, Peer.Is.of(Map.of(
+                Peer.Is.WANTING, other.wants() && !awaitsAdmission,
                 Peer.Is.EARLIER, other.earlierThan(asking), Peer.Is.BEGUN, !samePod && begun, Peer.Is.SETTLED, samePod || other.settled(),
                 Peer.Is.RELEASED, released(other))));
     }

@@ -22,6 +22,8 @@ import io.fabric8.kubernetes.api.model.ConfigMap;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A drain has moved the primary cache-0 from worker-0 to another worker, which it now has to leave too. */
 class OneSnapshotTest {
@@ -96,6 +98,29 @@ class OneSnapshotTest {
         assertTrue(namespace.isReleased("mine"));
         namespace.kubernetes.delete("mine");
         namespace.within(60, "the failback", () -> cache.servers.role("cache-0") == Role.PRIMARY);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void a_request_that_arrives_when_only_the_snapshot_is_left_does_not_leave_it_behind(boolean refused) {
+        maintainPod();
+        namespace.kubernetes.delete("mine");
+        namespace.within(
+                60, "the removal of the label", () -> !namespace.pods.marks().containsKey("cache-0"));
+        assertEquals(1, snapshots().size());
+        if (refused) {
+            cache.fail("cache-3");
+        }
+        namespace.kubernetes.apply("next", "cache-0", spec -> spec.setDemoteNode(true));
+        namespace.seconds(20);
+        assertEquals(!refused, namespace.isReleased("next"));
+        namespace.kubernetes.delete("next");
+        namespace.within(
+                60,
+                "both ends",
+                () -> namespace.kubernetes.get("mine").isEmpty()
+                        && namespace.kubernetes.get("next").isEmpty());
+        assertEquals(List.of(), snapshots());
     }
 
     @Test
