@@ -9,7 +9,7 @@ read -ra mvn <<<"${MVN:-mvn -B}"
 
 lock "$out"
 status=0
-for commit in 498532b e41ebef5 76956e47; do
+for commit in 498532b e41ebef5 76956e47 ba9cb2e7; do
   [ ! -d "$out/$commit" ] || continue
   if ! git -C "$here" cat-file -e "$commit^{commit}" 2>/dev/null; then
     missing "The operator of commit $commit: it is built from the git history, so use a full clone (git fetch --unshallow)."

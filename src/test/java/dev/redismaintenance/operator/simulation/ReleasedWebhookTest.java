@@ -123,6 +123,46 @@ class ReleasedWebhookTest {
         assertEquals(Set.of("cache-0", "cache-1", "cache-5"), k.primaries());
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void a_drain_of_ba9cb2e7_ends_with_the_cordon(boolean seenBeforeTheUncordon) throws IOException {
+        SingleCluster k = new SingleCluster(layoutOfBa9cb2e7(List.of("cache-2", "cache-5")));
+        String before = k.world.state();
+        ReleasedFiles files = new ReleasedFiles(k.world, "ba9cb2e7-drain", Instant.parse("2027-01-04T12:25:06Z"));
+        k.world.pods.cordon(WORKER);
+        failOver(k.world, "cache-4");
+        putBack(files);
+        if (seenBeforeTheUncordon) {
+            k.seconds(30);
+            assertKept(files, k.world);
+        }
+
+        k.world.pods.uncordon(WORKER);
+        k.untilRestored();
+        assertEquals(before, k.world.state());
+    }
+
+    @Test
+    void an_update_of_ba9cb2e7_gives_the_successor_its_role_back() throws IOException {
+        SingleCluster k = new SingleCluster(layoutOfBa9cb2e7(List.of("cache-5", "cache-2")));
+        ReleasedFiles files = new ReleasedFiles(k.world, "ba9cb2e7-update", Instant.parse("2027-01-04T12:25:55Z"));
+        failOver(k.world, "cache-2");
+        putBack(files);
+
+        k.untilRestored();
+        assertEquals(Set.of("cache-0", "cache-1", "cache-5"), k.primaries());
+    }
+
+    private static Topology layoutOfBa9cb2e7(List<String> lastShard) {
+        return new Topology(
+                List.of(List.of("cache-0", "cache-3"), List.of("cache-1", "cache-4"), lastShard),
+                List.of(),
+                Map.of(
+                        "cache-1", WORKER, "cache-3", WORKER, "cache-2", "n2", "cache-4", "n2", "cache-0", "n3",
+                        "cache-5", "n3"),
+                Map.of());
+    }
+
     private static Topology layoutOf76956e47(List<String> lastShard) {
         return new Topology(
                 List.of(List.of("cache-0", "cache-3"), List.of("cache-1", "cache-4"), lastShard),

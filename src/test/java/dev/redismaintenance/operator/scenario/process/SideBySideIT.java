@@ -61,7 +61,10 @@ class SideBySideIT {
         "498532b, BOTH, BOTH",
         "e41ebef5, EARLIER, CURRENT",
         "76956e47, EARLIER, CURRENT",
-        "76956e47, CURRENT, EARLIER"
+        "76956e47, CURRENT, EARLIER",
+        "ba9cb2e7, EARLIER, CURRENT",
+        "ba9cb2e7, CURRENT, EARLIER",
+        "ba9cb2e7, BOTH, BOTH"
     })
     void a_maintenance_leaves_no_setting_label_or_snapshot_behind(String commit, Version begins, Version ends)
             throws Exception {
