@@ -65,7 +65,7 @@ public final class PodRecords {
         return snapshots.stream()
                 .filter(s -> s.placement()
                         .flatMap(p -> ofPod(p.podName()))
-                        .filter(live -> live.snapshot() == s)
+                        .filter(live -> live.snapshot().name().equals(s.name()))
                         .isPresent());
     }
 
@@ -150,7 +150,8 @@ public final class PodRecords {
                 pod,
                 snapshot,
                 snapshots.stream()
-                        .filter(s -> s != snapshot && s.placement().isPresent())
+                        .filter(s -> !s.name().equals(snapshot.name())
+                                && s.placement().isPresent())
                         .filter(s -> snapshot.record().replaces().contains(s.name())
                                 || (own.contains(s) && !s.requests().isEmpty()))
                         .map(s -> new LiveSnapshot(s, new PodRecord(requests(s), List.of()), List.of(), false))

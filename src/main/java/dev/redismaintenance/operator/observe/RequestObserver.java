@@ -108,7 +108,7 @@ final class RequestObserver {
         this.podName = pod.map(PodFacts::name).orElse(self.pod());
         this.members = cluster.members().including(podName);
         this.chosen = members.chosen(podName)
-                .filter(own -> cluster.first() != self)
+                .filter(own -> !cluster.first().equals(self))
                 .orElse(cluster.found().chosen());
     }
 
