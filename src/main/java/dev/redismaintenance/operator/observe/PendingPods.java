@@ -2,10 +2,7 @@ package dev.redismaintenance.operator.observe;
 
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.api.NodeMaintenanceSpec;
-import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.pod.PodFacts;
-import dev.redismaintenance.cluster.view.Member;
-import dev.redismaintenance.gate.Peer;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.PodQuery;
@@ -45,7 +42,7 @@ public final class PendingPods {
     private final Kubernetes kubernetes;
     private final Observer observer;
     private final PodClassifier classifier;
-    private final EvictionCandidates movers;
+    private final RehearsalChoice rehearsals;
     private final Executor executor;
 
     /** @param pods those that have no NodeMaintenance of their own yet, in the order of the rehearsals */
@@ -80,7 +77,7 @@ public final class PendingPods {
         this.kubernetes = kubernetes;
         this.observer = observer;
         this.classifier = classifier;
-        this.movers = new EvictionCandidates(kubernetes, settings);
+        this.rehearsals = new RehearsalChoice(new EvictionCandidates(kubernetes, settings));
         this.executor = executor;
     }
 
@@ -258,7 +255,7 @@ public final class PendingPods {
         for (List<Observation> cluster : byCluster) {
             Set<String> pods = podsOf(cluster);
             if (Collections.disjoint(pods, troubles.keySet())) {
-                clusters.add(new ClusterRehearsal(pods, rehearse(e, cluster, troubles)));
+                clusters.add(new ClusterRehearsal(pods, rehearsals.of(e, cluster, troubles)));
             }
         }
         Stream<String> rehearsed =
@@ -281,76 +278,6 @@ public final class PendingPods {
             s.peers().forEach(peer -> pods.add(peer.podName()));
         }
         return pods;
-    }
-
-    /** @param troubles receives why a pod that would have to move to another worker cannot */
-    private WorkerRehearsal rehearse(Entering e, List<Observation> cluster, Map<String, Trouble> troubles)
-            throws KubernetesException {
-        List<WorkerRehearsal.Candidate> candidates = cluster.stream()
-                .map(l -> new WorkerRehearsal.Candidate(l.situation(), l.asked().toPlan(e.now())))
-                .toList();
-        WorkerRehearsal plain = WorkerRehearsal.of(candidates);
-        boolean awaited =
-                e.resource().automatic() && candidates.stream().anyMatch(c -> isAwaitedByPrimary(c.situation()));
-        // a drain evicts the replica anyway, which can then take over instead of a spare
-        boolean borrows = e.resource().automatic() && plain.promotesSpare();
-        if (!e.evicting().whenNeeded() || !(awaited || borrows || plain.movesSlotsOrFails())) {
-            return plain;
-        }
-        boolean refused = plain.refused();
-        EvictionCandidates.Choices choices = movers(e, candidates, refused);
-        // a new worker may never come, so it counts only where nothing else helps
-        Optional<WorkerRehearsal> moving = moving(candidates, choices.present(), plain)
-                .map(r -> e.resource().requestedBy().isPresent() ? r.movingTogether() : r)
-                .or(() -> refused
-                        ? moving(candidates, choices.withNewNodes(), plain).filter(r -> !r.refused())
-                        : Optional.empty());
-        boolean awaitsSibling =
-                candidates.get(0).situation().peers().stream().anyMatch(p -> p.is(Peer.Is.SIBLING) && !p.settled());
-        // no pod has to move once the budget allows the copy
-        troubles.putAll(
-                refused && moving.isEmpty() && !awaitsSibling && !plain.awaitsBudget()
-                        ? choices.present().troubles()
-                        : Map.of());
-        return moving.filter(r -> awaited || !awaitsSibling).orElse(plain);
-    }
-
-    /** A pod that was promoted after it had begun waits for its replica to move. */
-    private static boolean isAwaitedByPrimary(Situation s) {
-        Optional<NodeId> primary = s.target().flatMap(Member::primary);
-        return primary.isPresent()
-                && s.peers().stream()
-                        .anyMatch(p ->
-                                p.is(Peer.Is.SIBLING) && p.settled() && p.node().equals(primary));
-    }
-
-    /** A shard that cannot move may give its slots to one that can. */
-    private static Optional<WorkerRehearsal> moving(
-            List<WorkerRehearsal.Candidate> candidates, EvictionCandidates.Choice choice, WorkerRehearsal plain) {
-        return choice.pods().isEmpty()
-                ? Optional.empty()
-                : Optional.of(WorkerRehearsal.moving(candidates, choice.pods()))
-                        .filter(r -> (plain.refused() && (choice.troubles().isEmpty() || !r.refused()))
-                                || !r.movesSlotsOrFails()
-                                || r.savesMigrationOf(plain));
-    }
-
-    /** An operator that may not check whether pods can run elsewhere moves none, if the slots can move instead. */
-    private EvictionCandidates.Choices movers(Entering e, List<WorkerRehearsal.Candidate> candidates, boolean refused)
-            throws KubernetesException {
-        try {
-            return movers.of(
-                    e.resource(),
-                    candidates.stream()
-                            .map(WorkerRehearsal.Candidate::situation)
-                            .toList(),
-                    e.evicting().asked());
-        } catch (KubernetesException failure) {
-            if (refused || !failure.forbidden()) {
-                throw failure;
-            }
-            return EvictionCandidates.Choices.NONE;
-        }
     }
 
     /** Rehearses the return, for a dry run of the end. */
