@@ -107,7 +107,8 @@ public final class InformerSource extends AbstractEventSource<Void, NodeMaintena
                 : InformerState.Phase.CONNECTING;
     }
 
-    private void trigger(ResourceID resource) {
+    /** Has the SDK call the reconciler for the resource. */
+    void trigger(ResourceID resource) {
         if (isRunning()) {
             getEventHandler().handleEvent(new Event(resource));
         }
@@ -152,10 +153,7 @@ public final class InformerSource extends AbstractEventSource<Void, NodeMaintena
         String namespace = resource.getMetadata().getNamespace();
         Optional<String> own = Optional.ofNullable(resource.getSpec()).map(NodeMaintenanceSpec::getPodName);
         informers.maintenanceChanged(namespace, own.or(() -> Optional.of("").filter(all -> progress)));
-        Optional.ofNullable(resource.getSpec())
-                .map(NodeMaintenanceSpec::getPodName)
-                .filter(pod -> informers.isGated(namespace, pod))
-                .ifPresent(pod -> checkGate(namespace, pod));
+        own.filter(pod -> informers.isGated(namespace, pod)).ifPresent(pod -> checkGate(namespace, pod));
     }
 
     @Override

@@ -5,6 +5,7 @@ import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.client.Fabric8Kubernetes;
 import dev.redismaintenance.operator.idle.ReadyMonitor;
 import dev.redismaintenance.operator.loop.MaintenanceLoop;
+import dev.redismaintenance.operator.resource.Children;
 import dev.redismaintenance.threads.SharedTimer;
 import io.javaoperatorsdk.operator.api.config.informer.Informer;
 import io.javaoperatorsdk.operator.api.reconciler.Cleaner;
@@ -32,7 +33,7 @@ import java.util.List;
 @GradualRetry(maxAttempts = -1, initialInterval = 500, intervalMultiplier = 2, maxInterval = 30_000)
 public final class NodeMaintenanceReconciler implements Reconciler<NodeMaintenance>, Cleaner<NodeMaintenance> {
     public static final String NAME = "nodemaintenance";
-    public static final String FINALIZER = PassRunner.FINALIZER;
+    public static final String FINALIZER = Children.FINALIZER;
     private static final Duration SWEEP = Duration.ofMinutes(10);
 
     private final MaintenanceLoop loop;
@@ -56,7 +57,8 @@ public final class NodeMaintenanceReconciler implements Reconciler<NodeMaintenan
     public List<EventSource<?, NodeMaintenance>> prepareEventSources(EventSourceContext<NodeMaintenance> context) {
         timer.every(SWEEP, "the check of all readiness gates", informers::checkAllGates);
         timer.every(ReadyMonitor.INTERVAL, "the check of Ready", passes::checkReady);
-        return List.of(new RecheckTrigger(timer, SWEEP, "sweep", context.getPrimaryCache()::keys), informers.of(context, passes::stop));
+        timer.every(SWEEP, "sweep", () -> context.getPrimaryCache().keys().forEach(informers::trigger));
+        return List.of(informers.of(context, passes::stop));
     }
 
     @Override

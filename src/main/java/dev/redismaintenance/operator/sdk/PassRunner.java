@@ -26,9 +26,6 @@ import org.slf4j.LoggerFactory;
 
 /** Runs the passes of the loop from a queue, and removes the finalizer of each maintenance that has ended. */
 public final class PassRunner {
-    /** Deletion waits until the node has left maintenance. */
-    static final String FINALIZER = Children.FINALIZER;
-
     private static final Logger LOG = LoggerFactory.getLogger(PassRunner.class);
 
     private final MaintenanceLoop loop;
@@ -67,7 +64,7 @@ public final class PassRunner {
     public Optional<Duration> run(WorkItem item) throws KubernetesException {
         Outcome outcome = Outcome.Failed;
         try {
-            PassResult result = loop.pass(item, resource -> resource.hasFinalizer(FINALIZER));
+            PassResult result = loop.pass(item, resource -> resource.hasFinalizer(Children.FINALIZER));
             result.next().forEach(queue::add);
             result.removeFinalizers(this::removeFinalizer);
             result.failures().forEach(failure -> report(failure.resource(), failure.cause()));
@@ -97,7 +94,7 @@ public final class PassRunner {
                 return;
             }
             List<String> others = fresh.getMetadata().getFinalizers().stream()
-                    .filter(f -> !f.equals(FINALIZER))
+                    .filter(f -> !f.equals(Children.FINALIZER))
                     .toList();
             // the version makes it fail, and be tried again, when somebody has changed the list since
             String patch = Serialization.asJson(Map.of(
