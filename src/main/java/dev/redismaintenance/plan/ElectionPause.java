@@ -6,7 +6,9 @@ import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.Member;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -50,7 +52,8 @@ public record ElectionPause(Map<NodeId, Instant> stood, Map<NodeId, Instant> suc
     public boolean lasts(Step.Handover handover, ClusterView view, Instant now) {
         Optional<Duration> timeout = timeout(view, handover.to());
         return timeout.isPresent()
-                && (within(stood.get(handover.to()), longer(timeout.get().multipliedBy(CANDIDATE), CANDIDATE_AT_LEAST), now)
+                && (within(stood.get(handover.to()), Collections.max(List.of(timeout.get().multipliedBy(CANDIDATE), CANDIDATE_AT_LEAST)),
+                        now)
                 || within(succeeded.get(handover.from()), timeout.get().multipliedBy(VOTERS), now));
     }
 
@@ -58,10 +61,6 @@ public record ElectionPause(Map<NodeId, Instant> stood, Map<NodeId, Instant> suc
     public boolean stillAsked(NodeId node, Instant now) {
         Instant then = succeeded.get(node);
         return then != null && now.isBefore(then.plus(REDIRECTS));
-    }
-
-    private static Duration longer(Duration a, Duration b) {
-        return a.compareTo(b) > 0 ? a : b;
     }
 
     private static boolean within(Instant then, Duration pause, Instant now) {

@@ -24,11 +24,7 @@ public record Remembered(
         Set<NodeId> repeatedCopies,
         List<LostKeys> lostKeys,
         Set<ServerRun> runs) {
-    public static final Remembered NOTHING = only(Reverted.NOTHING);
-
-    public static Remembered only(Reverted reverted) {
-        return only(reverted, Set.of());
-    }
+    public static final Remembered NOTHING = only(Reverted.NOTHING, Set.of());
 
     public static Remembered only(Reverted reverted, Set<ServerRun> runs) {
         return new Remembered(reverted, false, Optional.empty(), ElectionPause.NONE, Set.of(), List.of(), runs);
@@ -61,16 +57,6 @@ public record Remembered(
             Instant asked,
             int tries,
             Optional<String> denied) {
-        public Failover(
-                String maintenance,
-                Optional<Step.Handover> handover,
-                NodeId watched,
-                boolean serves,
-                Instant asked,
-                int tries) {
-            this(maintenance, handover, watched, serves, asked, tries, Optional.empty());
-        }
-
         public Failover deniedBecause(String why) {
             return new Failover(maintenance, handover, watched, serves, asked, tries, Optional.of(why));
         }

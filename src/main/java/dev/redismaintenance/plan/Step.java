@@ -61,94 +61,86 @@ public sealed interface Step {
         }
     }
 
-    /** A step of one pod's maintenance. */
-    sealed interface OfPod extends Step {
-    }
-
-    /** A step for a whole Kubernetes Node. */
-    sealed interface OfMachine extends Step {
-    }
-
     default Kind kind() {
         return Kind.valueOf(getClass().getSimpleName());
     }
 
     /** Record how the node and the cluster stand, in a ConfigMap; {@code replace} names a leftover to delete first. */
-    record TakeSnapshot(java.util.Optional<String> replace) implements OfPod {
+    record TakeSnapshot(java.util.Optional<String> replace) implements Step {
     }
 
     /** Record the same under a name that somebody chose; it is part of no maintenance. */
-    record RecordSnapshot(String name) implements OfPod {
+    record RecordSnapshot(String name) implements Step {
     }
 
     /** Write the mark on the pod: closed, or (with {@link Mark#open()}) open again and being restored. */
-    record WriteMark(Mark mark) implements OfPod {
+    record WriteMark(Mark mark) implements Step {
     }
 
     /** {@code CONFIG SET}. */
-    record SetSetting(NodeId node, String name, String value) implements OfPod {
+    record SetSetting(NodeId node, String name, String value) implements Step {
     }
 
     /** Several of them; one that fails keeps no other from being set. */
-    record SetSettings(List<SetSetting> settings) implements OfPod {
+    record SetSettings(List<SetSetting> settings) implements Step {
         public SetSettings {
             settings = List.copyOf(settings);
         }
     }
 
     /** {@code CLUSTER FAILOVER} on {@code to}, the replica that takes over. The reply proves nothing; the next look does. */
-    record Handover(NodeId from, NodeId to) implements OfPod {
+    record Handover(NodeId from, NodeId to) implements Step {
     }
 
     /** Remember in the snapshot that this node is asked to take over replica duty. Written before the node is touched. */
-    record RecordLoan(Loan loan) implements OfPod {
+    record RecordLoan(Loan loan) implements Step {
     }
 
     /** {@code CLUSTER REPLICATE}. */
-    record Replicate(NodeId node, NodeId primary) implements OfPod {
+    record Replicate(NodeId node, NodeId primary) implements Step {
     }
 
     /** The replica becomes an empty primary that stays a member. */
-    record LetGo(NodeId node) implements OfPod {
+    record LetGo(NodeId node) implements Step {
     }
 
     /** {@code FUNCTION LOAD} on {@code to} of these libraries of {@code from}, without {@code REPLACE}. */
-    record CopyFunctions(NodeId from, NodeId to, List<String> libraries) implements OfPod {
+    record CopyFunctions(NodeId from, NodeId to, List<String> libraries) implements Step {
         public CopyFunctions {
             libraries = List.copyOf(libraries);
         }
     }
 
     /** Have a worker count what these slots of these nodes hold. */
-    record CountSlots(Map<NodeId, SlotRanges> slots) implements OfPod {
+    record CountSlots(Map<NodeId, SlotRanges> slots) implements Step {
         public CountSlots {
             slots = Map.copyOf(slots);
         }
     }
 
     /** Remember in the snapshot where the slots are to go: whatever is half-way between two nodes later is known to be ours. */
-    record RecordTransfers(List<Transfer> transfers) implements OfPod {
+    record RecordTransfers(List<Transfer> transfers) implements Step {
         public RecordTransfers {
             transfers = List.copyOf(transfers);
         }
     }
 
     /** Have a worker move slots, at most so many transfers at a time; what is half-way already is gone on with. */
-    record MoveSlots(List<Transfer> transfers) implements OfPod {
+    record MoveSlots(List<Transfer> transfers) implements Step {
         public MoveSlots {
             transfers = List.copyOf(transfers);
         }
     }
 
     /** Have the worker end, and jobs that these nodes carry out by themselves for an operator that is gone. */
-    record StopSlots(Set<NodeId> jobsOf) implements OfPod {
+    record StopSlots(Set<NodeId> jobsOf) implements Step {
         public StopSlots {
             jobsOf = Set.copyOf(jobsOf);
         }
     }
 
     /** Slots that nobody owns become those of the end of their move that has their keys, its target where neither has any. */
-    record Adopt(List<Transfer> transfers) implements OfPod {
+    record Adopt(List<Transfer> transfers) implements Step {
         public Adopt {
             transfers = List.copyOf(transfers);
         }
@@ -159,75 +151,75 @@ public sealed interface Step {
      *
      * @param alsoVia further nodes that do not know it, and would have to wait for gossip
      */
-    record Meet(NodeId via, NodeId node, String host, int port, int busPort, List<NodeId> alsoVia) implements OfPod {
+    record Meet(NodeId via, NodeId node, String host, int port, int busPort, List<NodeId> alsoVia) implements Step {
         public Meet(NodeId via, NodeId node, String host, int port, int busPort) {
             this(via, node, host, port, busPort, List.of());
         }
     }
 
     /** Several meetings of one node. */
-    record MeetAll(List<Meet> meetings) implements OfPod {
+    record MeetAll(List<Meet> meetings) implements Step {
         public MeetAll {
             meetings = List.copyOf(meetings);
         }
     }
 
     /** Remember in the snapshot which node has taken the place of the recorded one. */
-    record RecordSuccessor(NodeId successor) implements OfPod {
+    record RecordSuccessor(NodeId successor) implements Step {
     }
 
     /** {@code CLUSTER FORGET} of a dead node on those that know it. */
-    record Forget(NodeId dead, Set<NodeId> by) implements OfPod {
+    record Forget(NodeId dead, Set<NodeId> by) implements Step {
         public Forget {
             by = Set.copyOf(by);
         }
     }
 
     /** Store the record of the pod as it is to be, with one snapshot. */
-    record UpdateRecord() implements OfPod {
+    record UpdateRecord() implements Step {
     }
 
     /** Take the request out of the record of its pod, and the spares and slots that it has given back. */
-    record LeaveRecord() implements OfPod {
+    record LeaveRecord() implements Step {
     }
 
     /** Take the mark off the pod. */
-    record RemoveMark() implements OfPod {
+    record RemoveMark() implements Step {
     }
 
     /** Delete the snapshot: the last thing, since nothing can be put back without it. Also one that was recorded ahead and is one too many. */
-    record DeleteSnapshot(String name) implements OfPod {
+    record DeleteSnapshot(String name) implements Step {
     }
 
     /** Close the Kubernetes Node to new pods, and note on it for whom. */
-    record CordonNode() implements OfMachine {
+    record CordonNode() implements Step {
     }
 
     /** Take that note back; the last one that it was closed for opens it. */
-    record UncordonNode() implements OfMachine {
+    record UncordonNode() implements Step {
     }
 
     /** Take the note back and leave the Kubernetes Node as it is. */
-    record DisownCordon() implements OfMachine {
+    record DisownCordon() implements Step {
     }
 
     /** Create a NodeMaintenance for this pod; one that moves is to serve on another Kubernetes Node. */
-    record BeginPod(String pod, boolean moves) implements OfMachine {
+    record BeginPod(String pod, boolean moves) implements Step {
     }
 
     /** The NodeMaintenance of this pod is to say what the request says now. */
-    record TellPod(String pod) implements OfMachine {
+    record TellPod(String pod) implements Step {
     }
 
     /** Delete the NodeMaintenance of this pod. */
-    record EndPod(String pod) implements OfMachine {
+    record EndPod(String pod) implements Step {
     }
 
     /** Evict this very pod; noted before, and repeated until it is gone. */
-    record EvictPod(String pod, String uid, EvictionRecord.Purpose purpose) implements OfMachine {
+    record EvictPod(String pod, String uid, EvictionRecord.Purpose purpose) implements Step {
     }
 
     /** Note that this pod does not become ready elsewhere. */
-    record GiveUp(String pod, String uid) implements OfMachine {
+    record GiveUp(String pod, String uid) implements Step {
     }
 }

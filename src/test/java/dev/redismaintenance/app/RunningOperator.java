@@ -25,6 +25,7 @@ import dev.redismaintenance.operator.sdk.PassRunner;
 import dev.redismaintenance.operator.sdk.SdkMetrics;
 import dev.redismaintenance.operator.underway.NamespaceLease;
 import dev.redismaintenance.plan.Decision;
+import dev.redismaintenance.plan.machine.EvictionSettings;
 import dev.redismaintenance.server.Servers;
 import dev.redismaintenance.server.client.JedisServers;
 import dev.redismaintenance.server.client.JedisSlotWork;
@@ -83,7 +84,8 @@ public final class RunningOperator implements AutoCloseable {
         this.informers = informers;
         port = kubernetes.apply(new Fabric8Kubernetes(client, informers));
         loop = new MaintenanceLoop(port, servers.apply(JedisServers.keepingConnections()),
-                new JedisSlotWork(), questions, labour, this::decided, Clock.systemUTC(), pace, new OperatorSettings(true, heals, SNAPSHOTS_KEPT),
+                new JedisSlotWork(), questions, labour, this::decided, Clock.systemUTC(), pace, new OperatorSettings(true, heals,
+                        SNAPSHOTS_KEPT, EvictionSettings.DEFAULT, Duration.ZERO),
                 NamespaceLease.Candidate.named("test", lease, System::nanoTime));
         OperatorMetrics metrics = new OperatorMetrics(new SimpleMeterRegistry());
         MissingPermissions missing = new MissingPermissions(kubernetes.apply(new Fabric8Kubernetes(client)), loop.memory());

@@ -19,10 +19,6 @@ public record DrainSettings(Set<Trigger> triggers, Duration cordonFor, Optional<
      */
     public record Webhook(Duration requestFor, Set<String> exempt) {}
 
-    public DrainSettings(Set<Trigger> triggers, Duration cordonFor) {
-        this(triggers, cordonFor, Optional.empty());
-    }
-
     /** Returns empty if the namespace depends on cordons, because the webhook is off or does not see it. */
     public Optional<Webhook> webhookIn(String namespace) {
         return webhook.filter(on -> !on.exempt().contains(namespace));

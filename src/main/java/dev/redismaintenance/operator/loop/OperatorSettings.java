@@ -14,14 +14,6 @@ import java.time.Duration;
  */
 public record OperatorSettings(boolean overrideGates, boolean healRestartedClusters, int snapshotsKept, EvictionSettings evictions,
         Duration waitForClients) {
-    public OperatorSettings(boolean overrideGates, boolean healRestartedClusters, int snapshotsKept, EvictionSettings evictions) {
-        this(overrideGates, healRestartedClusters, snapshotsKept, evictions, Duration.ZERO);
-    }
-
-    public OperatorSettings(boolean overrideGates, boolean healRestartedClusters, int snapshotsKept) {
-        this(overrideGates, healRestartedClusters, snapshotsKept, EvictionSettings.DEFAULT);
-    }
-
     public OperatorSettings(boolean overrideGates, boolean healRestartedClusters, int snapshotsKept, Duration rescheduleTimeout,
             boolean deleteAfterRefusal, int waitForClientsSeconds) {
         this(overrideGates, healRestartedClusters, snapshotsKept, new EvictionSettings(rescheduleTimeout, deleteAfterRefusal),

@@ -32,9 +32,6 @@ public final class Children {
     /** The UID of the owner, which remains when a deletion with the policy Orphan removes the owner reference. */
     static final String OWNER = "redis-maintenance.dev/owner-uid";
     private static final int LONGEST_NAME = 253;
-    public static final Comparator<NodeMaintenance> OLDEST_FIRST = Comparator
-            .comparing((NodeMaintenance m) -> Optional.ofNullable(m.getMetadata().getCreationTimestamp()).orElse(""))
-            .thenComparing(m -> m.getMetadata().getUid());
 
     private Children() {
     }

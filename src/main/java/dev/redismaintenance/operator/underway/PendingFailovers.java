@@ -37,7 +37,8 @@ public final class PendingFailovers {
         int earlier = pending.filter(f -> f.handover().equals(Optional.of(handover)))
                 .map(Failover::tries)
                 .orElse(0);
-        pending = Optional.of(new Failover(maintenance, Optional.of(handover), handover.to(), true, now, earlier + 1));
+        pending = Optional.of(new Failover(
+                maintenance, Optional.of(handover), handover.to(), true, now, earlier + 1, Optional.empty()));
     }
 
     /** Records that the server has refused the pending failover for lack of a permission. */
@@ -50,7 +51,8 @@ public final class PendingFailovers {
             String maintenance, NodeId node, boolean takesBack, ClusterView view, Instant now) {
         foreign.inherited(node, now);
         // one that has happened must not hide that of another maintenance
-        pending = pending.or(() -> Optional.of(new Failover(maintenance, Optional.empty(), node, takesBack, now, 0))
+        pending = pending.or(() -> Optional.of(
+                        new Failover(maintenance, Optional.empty(), node, takesBack, now, 0, Optional.empty()))
                 .filter(failover -> !view.agreed() || !hasHappened(failover, view)));
     }
 

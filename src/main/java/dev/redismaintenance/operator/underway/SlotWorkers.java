@@ -14,6 +14,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -302,7 +303,7 @@ public final class SlotWorkers {
             task.stop = true;
             task.outdatesCount |= failure.outOfMemory();
         }
-        desk.pause = desk.pause.isZero() ? FIRST_PAUSE : min(desk.pause.multipliedBy(2), LONGEST_PAUSE);
+        desk.pause = desk.pause.isZero() ? FIRST_PAUSE : Collections.min(List.of(desk.pause.multipliedBy(2), LONGEST_PAUSE));
         desk.ends = hungUp ? desk.ends + 1 : 0;
         boolean again = desk.ends > 1;
         desk.pause = again ? AFTER_ENDS : desk.pause;
@@ -348,10 +349,6 @@ public final class SlotWorkers {
     /** Returns the pods for which work is running. */
     public List<String> busy() {
         return desks.entrySet().stream().filter(e -> e.getValue().task.isPresent()).map(Map.Entry::getKey).sorted().toList();
-    }
-
-    private static Duration min(Duration a, Duration b) {
-        return a.compareTo(b) < 0 ? a : b;
     }
 
     private static Endpoint endpoint(Map<NodeId, Endpoint> endpoints, NodeId id) throws ServerException {

@@ -14,10 +14,6 @@ public sealed interface DrainAction {
      * @param deadline the program that removes the worker waits only for minutes
      */
     record Begin(DrainTarget target, String why, boolean deadline) implements DrainAction {
-        public Begin(DrainTarget target, String why) {
-            this(target, why, false);
-        }
-
         @Override
         public String text() {
             return "an automatic maintenance starts, because " + why;

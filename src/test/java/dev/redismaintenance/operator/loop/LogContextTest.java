@@ -14,6 +14,7 @@ import dev.redismaintenance.operator.simulation.world.InMemoryKubernetes;
 import dev.redismaintenance.operator.simulation.world.World;
 import dev.redismaintenance.operator.support.LogTape;
 import dev.redismaintenance.operator.underway.NamespaceLease;
+import dev.redismaintenance.plan.machine.EvictionSettings;
 import dev.redismaintenance.server.Endpoint;
 import dev.redismaintenance.server.ServerException;
 import dev.redismaintenance.server.SlotWork;
@@ -62,7 +63,8 @@ class LogContextTest {
         world.kubernetes.apply("patch", "cache-1", spec -> { });
         ExecutorService labour = Executors.newSingleThreadExecutor();
         MaintenanceLoop loop = new MaintenanceLoop(world.kubernetes, world.cluster, BROKEN, Runnable::run, labour, (r, d) -> { }, Clock.systemUTC(), Pace.DEFAULT,
-                new OperatorSettings(false, false, 0), NamespaceLease.Candidate.named("process", Duration.ofSeconds(15), System::nanoTime));
+                new OperatorSettings(false, false, 0, EvictionSettings.DEFAULT, Duration.ZERO), NamespaceLease.Candidate.named("process",
+                        Duration.ofSeconds(15), System::nanoTime));
         try (LogTape log = new LogTape()) {
             world.reconcile(loop, "patch");
             labour.shutdown();

@@ -129,7 +129,8 @@ class OperatorMemoryTest {
     }
 
     private DrainLoop drains(Kubernetes kubernetes) {
-        DrainSettings settings = new DrainSettings(Set.of(DrainSettings.Trigger.Cordon), Duration.ZERO);
+        DrainSettings settings =
+                new DrainSettings(Set.of(DrainSettings.Trigger.Cordon), Duration.ZERO, Optional.empty());
         return new DrainLoop(kubernetes, operator.memory(), settings, world.clock());
     }
 

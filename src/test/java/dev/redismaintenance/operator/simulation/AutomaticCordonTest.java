@@ -52,7 +52,7 @@ class AutomaticCordonTest {
         DrainLoop drains = new DrainLoop(
                 world.kubernetes,
                 operator.memory(),
-                new DrainSettings(Set.of(DrainSettings.Trigger.values()), Duration.ZERO),
+                new DrainSettings(Set.of(DrainSettings.Trigger.values()), Duration.ZERO, Optional.empty()),
                 world.clock());
         List<Machine> machines =
                 List.of(new Machine(NODE, cordon().unschedulable(), cordon().holders(), Optional.empty(), Set.of()));

@@ -49,7 +49,7 @@ class AutomaticTest {
         return new DrainLoop(
                 world.kubernetes,
                 process.memory(),
-                new DrainSettings(Set.of(DrainSettings.Trigger.values()), Duration.ofSeconds(5)),
+                new DrainSettings(Set.of(DrainSettings.Trigger.values()), Duration.ofSeconds(5), Optional.empty()),
                 world.clock());
     }
 

@@ -209,7 +209,8 @@ class DrainOperatorsTest {
     }
 
     private static DrainLoop drainLoop(Kubernetes kubernetes, MaintenanceLoop process) {
-        DrainSettings settings = new DrainSettings(Set.of(DrainSettings.Trigger.Cordon), Duration.ZERO);
+        DrainSettings settings =
+                new DrainSettings(Set.of(DrainSettings.Trigger.Cordon), Duration.ZERO, Optional.empty());
         return new DrainLoop(kubernetes, process.memory(), settings, Clock.systemUTC());
     }
 

@@ -92,7 +92,7 @@ class OwnEvictionsTest {
                 (resource, decision) -> {},
                 world.clock(),
                 Pace.DEFAULT,
-                new OperatorSettings(false, false, 0, settings),
+                new OperatorSettings(false, false, 0, settings, Duration.ZERO),
                 NamespaceLease.Candidate.named(
                         "process", World.LEASE, () -> since(Instant.EPOCH).toNanos()));
     }

@@ -23,6 +23,7 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
@@ -57,7 +58,8 @@ class QuietDrainsTest {
             Kubernetes kubernetes = new Fabric8Kubernetes(client, informers);
             DrainSource source = new DrainSource(informers);
             OperatorMemory memory = new World(Topology.of(3, 0, 0)).operator().memory();
-            DrainSettings settings = new DrainSettings(Set.of(DrainSettings.Trigger.values()), Duration.ZERO);
+            DrainSettings settings =
+                    new DrainSettings(Set.of(DrainSettings.Trigger.values()), Duration.ZERO, Optional.empty());
             AutomaticDrains drains = new AutomaticDrains(
                     source, new DrainLoop(kubernetes, memory, settings, Clock.systemUTC()), memory, waiting -> {});
             informers.start(List::of, (namespace, pod) -> {}, PATIENCE);

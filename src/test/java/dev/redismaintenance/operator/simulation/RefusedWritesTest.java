@@ -260,7 +260,8 @@ class RefusedWritesTest {
 
     private void drain() throws KubernetesException {
         world.pods.cordon(NODE);
-        DrainSettings settings = new DrainSettings(Set.of(DrainSettings.Trigger.Cordon), Duration.ZERO);
+        DrainSettings settings =
+                new DrainSettings(Set.of(DrainSettings.Trigger.Cordon), Duration.ZERO, Optional.empty());
         DrainLoop drains = new DrainLoop(kubernetes, operator.memory(), settings, world.clock());
         List<Machine> machines = List.of(new Machine(NODE, true, Set.of(), Optional.empty(), Set.of()));
         drains.see(machines);

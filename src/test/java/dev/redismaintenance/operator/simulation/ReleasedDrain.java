@@ -72,7 +72,8 @@ final class ReleasedDrain {
     /** Uncordons the worker, and lets the operator notice it. */
     void uncordon(MaintenanceLoop operator) throws KubernetesException {
         world.pods.uncordon(NODE);
-        DrainSettings settings = new DrainSettings(Set.of(DrainSettings.Trigger.Cordon), Duration.ZERO);
+        DrainSettings settings =
+                new DrainSettings(Set.of(DrainSettings.Trigger.Cordon), Duration.ZERO, Optional.empty());
         DrainLoop drains = new DrainLoop(world.kubernetes, operator.memory(), settings, world.clock());
         List<Machine> machines = List.of(new Machine(NODE, false, Set.of(), Optional.empty(), Set.of()));
         drains.see(machines);

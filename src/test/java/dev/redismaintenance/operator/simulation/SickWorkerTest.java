@@ -264,7 +264,7 @@ class SickWorkerTest {
         DrainLoop drains = new DrainLoop(
                 world.kubernetes,
                 operator.memory(),
-                new DrainSettings(Set.of(DrainSettings.Trigger.values()), Duration.ZERO),
+                new DrainSettings(Set.of(DrainSettings.Trigger.values()), Duration.ZERO, Optional.empty()),
                 world.clock());
         fail(REPLICA);
         world.pods.cordon(NODE);

@@ -85,7 +85,7 @@ class DrainPlannerTest {
 
     private static List<DrainAction> begins(String... workers) {
         return Stream.of(workers)
-                .<DrainAction>map(worker -> new DrainAction.Begin(new DrainTarget.Worker(worker), "why"))
+                .<DrainAction>map(worker -> new DrainAction.Begin(new DrainTarget.Worker(worker), "why", false))
                 .toList();
     }
 

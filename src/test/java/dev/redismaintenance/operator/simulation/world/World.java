@@ -28,6 +28,7 @@ import dev.redismaintenance.operator.memory.WorkItem;
 import dev.redismaintenance.operator.resource.ConditionList;
 import dev.redismaintenance.operator.sdk.InServiceKeeper;
 import dev.redismaintenance.operator.underway.NamespaceLease;
+import dev.redismaintenance.plan.machine.EvictionSettings;
 import dev.redismaintenance.server.SlotWork;
 import dev.redismaintenance.snapshot.SnapshotMap;
 import io.fabric8.kubernetes.api.model.ConfigMap;
@@ -195,7 +196,7 @@ public final class World {
         boolean single = clusters.size() == 1;
         MaintenanceLoop loop = new MaintenanceLoop(port, new Knife(single ? cluster : network.servers(), counter),
                 single ? work.apply(cluster) : network.slotWork(work), questions, labour, watcher, clock(), Pace.DEFAULT,
-                new OperatorSettings(overrides, heals, snapshotsKept),
+                new OperatorSettings(overrides, heals, snapshotsKept, EvictionSettings.DEFAULT, Duration.ZERO),
                 NamespaceLease.Candidate.named("process", LEASE, () -> Duration.between(Instant.EPOCH, now).toNanos()));
         keepers.put(loop, new InServiceKeeper(port));
         return loop;
