@@ -68,16 +68,10 @@ public final class Relocation {
 
     /** Describes the {@link #risks} and their remedy, if there are any. */
     public Optional<String> warning() {
-        List<WorkerLoss.Risk> risks = risks();
-        String more = risks.size() > NAMED ? ". The cluster has " + (risks.size() - NAMED) + " more such risks" : "";
-        return risks.isEmpty()
-                ? Optional.empty()
-                : Optional.of(message() + "; "
-                        + risks.stream()
-                                .limit(NAMED)
-                                .map(WorkerLoss.Risk::message)
-                                .collect(Collectors.joining("; ")) + more
-                        + ". Move one of these pods to another worker");
+        return Optional.of(risks())
+                .filter(risks -> !risks.isEmpty())
+                .map(risks ->
+                        message() + "; " + WorkerLoss.describe(risks) + ". Move one of these pods to another worker");
     }
 
     public List<FailureDomain> domains() {
@@ -98,7 +92,7 @@ public final class Relocation {
             return WorkerLoss.ofMajority(
                     s.view()
                             .voters()
-                            .map(v -> voter(v, shard.equals(Optional.of(v.id())) ? primary : v))
+                            .map(v -> in(WorkerLoss.position(v), shard.equals(Optional.of(v.id())) ? primary : v))
                             .toList(),
                     domain);
         }
@@ -175,19 +169,7 @@ public final class Relocation {
                 .toList();
     }
 
-    private static Position voter(Member owner, Member node) {
-        return new Position(
-                owner.id(),
-                node.name(),
-                node.machine(),
-                node.address(),
-                owner.role(),
-                Optional.empty(),
-                owner.slots(),
-                0);
-    }
-
-    /** Returns the recorded role in the pod of this node. */
+    /** Returns the role in the pod of this node. */
     private static Position in(Position was, Member node) {
         return new Position(
                 was.id(), node.name(), node.machine(), node.address(), was.role(), was.primary(), was.slots(), 0);

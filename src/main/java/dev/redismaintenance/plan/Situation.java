@@ -9,6 +9,7 @@ import dev.redismaintenance.cluster.slots.Transfer;
 import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.Loan;
 import dev.redismaintenance.cluster.view.Member;
+import dev.redismaintenance.cluster.view.Placement;
 import dev.redismaintenance.cluster.view.Rollout;
 import dev.redismaintenance.gate.OtherOperations;
 import dev.redismaintenance.gate.Peer;
@@ -171,6 +172,16 @@ public record Situation(ClusterView view, TargetNode subject, OtherOperations ot
 
     public Optional<Member> target() {
         return node().flatMap(view::member);
+    }
+
+    /** Returns the primary of the target's shard, which may be the target itself. */
+    public Optional<Member> primary() {
+        return node().flatMap(view::primaryOf);
+    }
+
+    /** Returns what a snapshot for this request would record now. The target must be in the view. */
+    public Placement toRecord(Request request) {
+        return Placement.of(view, node().orElseThrow(), request.podName(), request.uid(), request.name(), request.now(), request.reason());
     }
 
     /** The same on the way out: what was recorded is as it is to be put back now. */

@@ -1,7 +1,9 @@
 package dev.redismaintenance.plan;
 
 import dev.redismaintenance.cluster.NodeId;
+import dev.redismaintenance.cluster.text.Plural;
 import dev.redismaintenance.cluster.view.ClusterView;
+import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.cluster.view.Position;
 import java.util.Collection;
 import java.util.Comparator;
@@ -18,7 +20,8 @@ import java.util.stream.Stream;
  * primary.
  */
 public final class WorkerLoss {
-    private static final int NAMED = 5;
+    private static final int NAMED_PODS = 5;
+    private static final int NAMED_RISKS = 3;
 
     private WorkerLoss() {}
 
@@ -27,22 +30,34 @@ public final class WorkerLoss {
      *
      * @param pods the first few of the pods that share it
      */
-    public record Risk(String machine, List<String> pods, String message) {}
+    public record Risk(List<String> pods, String message) {}
 
     public static List<Risk> of(ClusterView view) {
         return of(positions(view));
     }
 
     public static List<Risk> of(Collection<Position> nodes) {
-        return Stream.concat(ofMajority(nodes).stream(), ofCopies(nodes, FailureDomain.WORKER).stream())
+        return Stream.concat(
+                        ofMajority(nodes, FailureDomain.WORKER).stream(),
+                        ofCopies(nodes, FailureDomain.WORKER).stream())
                 .toList();
     }
 
     public static List<Position> positions(ClusterView view) {
-        return view.all().stream()
-                .map(m -> new Position(
-                        m.id(), m.name(), m.machine(), m.address(), m.role(), m.primary(), m.slots(), m.configEpoch()))
-                .toList();
+        return view.all().stream().map(WorkerLoss::position).toList();
+    }
+
+    static Position position(Member m) {
+        return new Position(
+                m.id(), m.name(), m.machine(), m.address(), m.role(), m.primary(), m.slots(), m.configEpoch());
+    }
+
+    /** Names the first few risks, and counts the others. */
+    public static String describe(List<Risk> risks) {
+        return risks.stream().limit(NAMED_RISKS).map(Risk::message).collect(Collectors.joining("; "))
+                + (risks.size() > NAMED_RISKS
+                        ? ". The cluster has " + (risks.size() - NAMED_RISKS) + " more such risks"
+                        : "");
     }
 
     /** Returns how many primaries one worker may have, so that more than half of all remain without it. */
@@ -56,11 +71,7 @@ public final class WorkerLoss {
                 .toList();
     }
 
-    /** Returns the workers with too many primaries. */
-    public static List<Risk> ofMajority(Collection<Position> nodes) {
-        return ofMajority(nodes, FailureDomain.WORKER);
-    }
-
+    /** Returns the workers or zones with too many primaries. */
     public static List<Risk> ofMajority(Collection<Position> nodes, FailureDomain domain) {
         List<Position> voters = nodes.stream().filter(p -> !p.slots().isEmpty()).toList();
         return byDomain(voters, domain).entrySet().stream()
@@ -103,13 +114,10 @@ public final class WorkerLoss {
 
     private static Risk risk(
             FailureDomain domain, String machine, List<Position> nodes, String what, String consequence) {
-        List<String> pods =
-                nodes.stream().map(Position::podName).sorted().limit(NAMED).toList();
-        String more = nodes.size() > NAMED ? " and " + (nodes.size() - NAMED) + " more" : "";
+        List<String> pods = nodes.stream().map(Position::podName).sorted().toList();
         return new Risk(
-                machine,
-                pods,
-                domain.kind() + " " + machine + " has " + what + " (" + String.join(", ", pods) + more + "): if that "
+                pods.stream().limit(NAMED_PODS).toList(),
+                domain.kind() + " " + machine + " has " + what + " (" + Plural.some(pods, NAMED_PODS) + "): if that "
                         + domain.kind() + " fails, " + consequence);
     }
 }

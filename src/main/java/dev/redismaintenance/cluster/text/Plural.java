@@ -16,7 +16,11 @@ public final class Plural {
 
     /** Returns the first few names in order, and the number of the others: {@code a, b, c and 27 more}. */
     public static String some(Collection<String> names) {
-        String first = names.stream().sorted().limit(NAMED).collect(Collectors.joining(", "));
-        return names.size() > NAMED ? first + " and " + (names.size() - NAMED) + " more" : first;
+        return some(names, NAMED);
+    }
+
+    public static String some(Collection<String> names, int most) {
+        String first = names.stream().sorted().limit(most).collect(Collectors.joining(", "));
+        return names.size() > most ? first + " and " + (names.size() - most) + " more" : first;
     }
 }

@@ -74,15 +74,14 @@ record ErrorReporter(Kubernetes kubernetes, Clock clock, BooleanSupplier stoppin
         NodeMaintenanceStatus status = Optional.ofNullable(resource.getStatus())
                 .map(Serialization::clone)
                 .orElseGet(NodeMaintenanceStatus::new);
-        Long generation = resource.getMetadata().getGeneration();
-        ConditionList conditions = new ConditionList(status.getConditions(), generation, TimeText.of(now));
+        ConditionList conditions = new ConditionList(resource, TimeText.of(now));
         conditions.add(ConditionType.Ready, ConditionStatus.False, refusal.reason(), refusal.message());
         conditions.add(ConditionType.Stalled, ConditionStatus.True, refusal.reason(), refusal.message());
         status.getConditions().stream()
                 .filter(c -> !SUMMARY.contains(c.getType()))
                 .forEach(conditions::keep);
         status.setConditions(conditions.list());
-        status.setObservedGeneration(generation);
+        status.setObservedGeneration(resource.getMetadata().getGeneration());
         return status;
     }
 

@@ -2,7 +2,6 @@ package dev.redismaintenance.operator.loop;
 
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.cluster.pod.Mark;
-import dev.redismaintenance.cluster.view.Placement;
 import dev.redismaintenance.kubernetes.PlannedWrite;
 import dev.redismaintenance.kubernetes.Quota;
 import dev.redismaintenance.kubernetes.Refusal;
@@ -95,15 +94,7 @@ record NeededWrites(List<PlannedWrite> writes, long snapshots, long maintenances
                 .filter(old -> old.thisActivation() || !request.overwriteSnapshot())
                 .isPresent();
         if (s.target().isPresent() && !kept) {
-            Placement placement = Placement.of(
-                    s.view(),
-                    s.node().orElseThrow(),
-                    request.podName(),
-                    request.uid(),
-                    request.name(),
-                    request.now(),
-                    request.reason());
-            writes.add(new PlannedWrite.CreateSnapshot(name, placement));
+            writes.add(new PlannedWrite.CreateSnapshot(name, s.toRecord(request)));
         }
         s.pod().filter(pod -> pod.mark().isEmpty()).ifPresent(pod -> {
             writes.add(new PlannedWrite.MarkPod(

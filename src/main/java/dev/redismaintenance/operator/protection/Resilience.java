@@ -18,15 +18,16 @@ import java.util.stream.Stream;
 
 /** Judges whether a cluster survives the failure of any one worker, and of any one zone. This is a pure function. */
 final class Resilience {
-    private static final int NAMED = 3;
-
     private Resilience() {}
 
     /** Returns whether the placement has a risk, whose repair depends on who manages the cluster. */
     static boolean needsRepair(ClusterView view) {
-        return domains(view).stream()
-                .anyMatch(domain -> !WorkerLoss.worstFirst(WorkerLoss.positions(view), domain)
-                        .isEmpty());
+        return hasRisk(WorkerLoss.positions(view), domains(view));
+    }
+
+    private static boolean hasRisk(List<Position> nodes, List<FailureDomain> domains) {
+        return domains.stream()
+                .anyMatch(domain -> !WorkerLoss.worstFirst(nodes, domain).isEmpty());
     }
 
     /** @param manager the resource of another operator that manages the cluster */
@@ -45,10 +46,7 @@ final class Resilience {
                 .flatMap(domain -> placement(view, domain, manager).stream())
                 .findFirst();
         // a node that is down may have no known worker, and the roles of a new cluster are not final
-        boolean lacks = primaryDown
-                || domains.stream()
-                        .anyMatch(domain ->
-                                !WorkerLoss.worstFirst(working, domain).isEmpty());
+        boolean lacks = primaryDown || hasRisk(working, domains);
         List<String> missing = view.all().stream()
                 .filter(m -> idle.contains(m.id()) && (m.voter() || m.role() == Role.REPLICA))
                 .map(Member::name)
@@ -87,15 +85,14 @@ final class Resilience {
         ProtectionReason ofWorker = ofShard ? ProtectionReason.ShardOnOneWorker : ProtectionReason.MajorityOnOneWorker;
         ProtectionReason ofZone = ofShard ? ProtectionReason.ShardInOneZone : ProtectionReason.MajorityInOneZone;
         ProtectionReason reason = domain.equals(FailureDomain.WORKER) ? ofWorker : ofZone;
-        String named = risks.stream().limit(NAMED).map(WorkerLoss.Risk::message).collect(Collectors.joining("; "));
-        String more = risks.size() > NAMED ? ". The cluster has " + (risks.size() - NAMED) + " more such risks" : "";
+        String named = WorkerLoss.describe(risks);
         FailureDomain largest = FailureDomain.zones(view)
                 .filter(zones -> new PlacementRepair(zones).hasCommands(view, manager))
                 .orElse(domain);
         return Optional.of(new Judgement(
                 reason.status(),
                 reason.name(),
-                Character.toUpperCase(named.charAt(0)) + named.substring(1) + more + ". "
+                Character.toUpperCase(named.charAt(0)) + named.substring(1) + ". "
                         + new PlacementRepair(largest).advice(view, manager)));
     }
 }

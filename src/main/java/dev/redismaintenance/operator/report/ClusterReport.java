@@ -28,7 +28,7 @@ public record ClusterReport(NodeMaintenance resource, String now) {
         if (seen.problem().isPresent()) {
             return failed(seen.problem().get());
         }
-        ConditionList conditions = conditions();
+        ConditionList conditions = new ConditionList(resource, now);
         String message = "status.cluster lists the nodes of the cluster. This resource starts no maintenance";
         conditions.add(ConditionType.Ready, ConditionStatus.True, Reason.ClusterReported, message);
         List<MemberStatus> members = seen.view().all().stream()
@@ -42,19 +42,10 @@ public record ClusterReport(NodeMaintenance resource, String now) {
 
     /** Returns a status without members, because the earlier ones may be outdated. */
     public NodeMaintenanceStatus failed(Trouble trouble) {
-        ConditionList conditions = conditions();
+        ConditionList conditions = new ConditionList(resource, now);
         conditions.add(ConditionType.Ready, ConditionStatus.False, trouble.reason(), trouble.message());
         conditions.add(ConditionType.Stalled, ConditionStatus.True, trouble.reason(), trouble.message());
         return status(conditions);
-    }
-
-    private ConditionList conditions() {
-        return new ConditionList(
-                Optional.ofNullable(resource.getStatus())
-                        .map(NodeMaintenanceStatus::getConditions)
-                        .orElse(List.of()),
-                resource.getMetadata().getGeneration(),
-                now);
     }
 
     private NodeMaintenanceStatus status(ConditionList conditions) {

@@ -33,8 +33,6 @@ final class MaintenanceRisks {
     private final Map<NodeId, Position> before;
     private final Set<NodeId> down;
 
-    record Risk(Finding kind, String sentence) {}
-
     private MaintenanceRisks(Situation situation, Placement recorded, Set<NodeId> down) {
         this.s = situation;
         this.recorded = recorded;
@@ -43,13 +41,13 @@ final class MaintenanceRisks {
     }
 
     /** @param machineDown the nodes on the target's machine count as gone */
-    static List<Risk> of(Situation s, boolean machineDown) {
+    static Stream<Remark> of(Situation s, boolean machineDown) {
         return s.recorded()
                 .map(r -> new MaintenanceRisks(s, r.placement(), machineDown ? s.machineOfTarget() : Set.of()).all())
-                .orElse(List.of());
+                .orElseGet(Stream::empty);
     }
 
-    private List<Risk> all() {
+    private Stream<Remark> all() {
         return Stream.of(
                         fewerVoters().stream(),
                         primariesTogether(),
@@ -57,11 +55,10 @@ final class MaintenanceRisks {
                         fewerReplicas(),
                         onlyReplica().stream(),
                         noRoomToReturn().stream())
-                .flatMap(risks -> risks)
-                .toList();
+                .flatMap(risks -> risks);
     }
 
-    private Optional<Risk> fewerVoters() {
+    private Optional<Remark> fewerVoters() {
         long were = votersBefore().count();
         long are = s.view().voters().count();
         if (s.transfers().isEmpty() || survives(are) >= survives(were)) {
@@ -72,10 +69,10 @@ final class MaintenanceRisks {
                         + "lost if it comes back empty"
                 : "replicas are promoted after " + Plural.of(survives(are), "failure") + " at a time instead of "
                         + survives(were);
-        return Optional.of(new Risk(Finding.FewerVoters, "Only " + are + " of " + were + " primaries vote: " + cost));
+        return Optional.of(new Remark(Finding.FewerVoters, "Only " + are + " of " + were + " primaries vote: " + cost));
     }
 
-    private Stream<Risk> primariesTogether() {
+    private Stream<Remark> primariesTogether() {
         long voters = s.view().voters().count();
         Map<String, Long> were = countEach(votersBefore().flatMap(p -> p.kubernetesNode().stream()));
         long survived = survives(votersBefore().count());
@@ -84,7 +81,7 @@ final class MaintenanceRisks {
                 .filter(on -> on.getValue() > 1
                         && on.getValue() > survives(voters)
                         && were.getOrDefault(on.getKey(), 0L) <= survived)
-                .map(on -> new Risk(
+                .map(on -> new Remark(
                         Finding.PrimariesTogether,
                         "Worker " + on.getKey() + " has " + on.getValue() + " of " + voters
                                 + " voting primaries: if it fails, no replica is promoted"));
@@ -97,12 +94,12 @@ final class MaintenanceRisks {
                 .toList();
     }
 
-    private Optional<Risk> noRoomToReturn() {
+    private Optional<Remark> noRoomToReturn() {
         return s.target()
                 .filter(node -> node.reachable() && !takers().isEmpty())
                 .map(node -> Room.forReturn(s.view(), node, s.rights().keyLoss()))
                 .filter(room -> recorded.dataBytes() * GROWTH > room)
-                .map(room -> new Risk(
+                .map(room -> new Remark(
                         Finding.NoRoomToReturn,
                         "The return of the slots may be refused: they hold about " + Bytes.text(recorded.dataBytes())
                                 + ", and "
@@ -110,7 +107,7 @@ final class MaintenanceRisks {
                                 + "; raise its maxmemory or the memory limit of its container before the end"));
     }
 
-    private Stream<Risk> slotsOnOthers() {
+    private Stream<Remark> slotsOnOthers() {
         List<Member> takers = takers();
         if (takers.isEmpty()) {
             return Stream.empty();
@@ -150,7 +147,7 @@ final class MaintenanceRisks {
                     "While Redis moves slots atomically, a source that stalls and is replaced can still hand over its old data: "
                             + "the writes since that failover are lost, unless the operator is running");
         }
-        return sentences.stream().map(sentence -> new Risk(Finding.SlotsOnOthers, sentence));
+        return sentences.stream().map(sentence -> new Remark(Finding.SlotsOnOthers, sentence));
     }
 
     /** Valkey replicates {@code CLUSTER SETSLOT}. Redis does not (measured, 7.0 and 8.0). */
@@ -182,8 +179,8 @@ final class MaintenanceRisks {
     }
 
     /** A shard without replicas waits for its primary, and loses nothing that is in the AOF. A failover is faster, but can lose writes. */
-    private Optional<Risk> onlyReplica() {
-        return Optional.of(new Risk(
+    private Optional<Remark> onlyReplica() {
+        return Optional.of(new Remark(
                         Finding.TemporaryReplica,
                         "The shard of " + recorded.podName()
                                 + " has a replica only during the maintenance: if its primary fails, the "
@@ -205,7 +202,7 @@ final class MaintenanceRisks {
      * Only the shards of this maintenance count: those on its worker, and those that have lent it a replica. In the maintenance of a whole
      * worker, each pod names only its own shard, because the worker's status quotes all of them.
      */
-    private Stream<Risk> fewerReplicas() {
+    private Stream<Remark> fewerReplicas() {
         Stream<NodeId> lenders = s.loans().stream().flatMap(loan -> loan.former().stream());
         Stream<NodeId> leaving = Stream.concat(
                 Stream.of(recorded.node()),
@@ -217,7 +214,7 @@ final class MaintenanceRisks {
                 .flatMap(primary -> fewerReplicas(primary).stream());
     }
 
-    private Optional<Risk> fewerReplicas(Member primary) {
+    private Optional<Remark> fewerReplicas(Member primary) {
         long had = votersBefore()
                 .filter(was -> was.slots().intersects(primary.slots()))
                 .mapToLong(was -> replicasBefore(was.id()))
@@ -233,7 +230,7 @@ final class MaintenanceRisks {
         boolean dependsOnSpare =
                 has == 0 && hasTemporaryReplica() && s.ownersOfShard().contains(primary);
         return has < had || dependsOnSpare
-                ? Optional.of(new Risk(Finding.FewerReplicas, subject + " has " + cost))
+                ? Optional.of(new Remark(Finding.FewerReplicas, subject + " has " + cost))
                 : Optional.empty();
     }
 
@@ -258,7 +255,6 @@ final class MaintenanceRisks {
     }
 
     private static String names(List<Member> members) {
-        return members.stream().map(Member::name).sorted().limit(MOST_NAMES).collect(Collectors.joining(", "))
-                + (members.size() > MOST_NAMES ? " and " + (members.size() - MOST_NAMES) + " more" : "");
+        return Plural.some(members.stream().map(Member::name).toList(), MOST_NAMES);
     }
 }

@@ -63,9 +63,7 @@ public record Outcomes(List<PodFindings.Entry> entries) {
                         .isPresent();
         String pod = child.getSpec().getPodName();
         Optional<Condition> restored = over ? ConditionList.find(status.getConditions(), ConditionType.Restored) : Optional.empty();
-        return restored.flatMap(c -> WORST_FIRST.stream()
-                .filter(reason -> reason.name().equals(c.getReason()))
-                .findFirst()
+        return restored.flatMap(c -> Finding.of(c).filter(WORST_FIRST::contains)
                 .map(reason -> new PodFindings.Entry(pod, reason, "pod " + pod + ": " + c.getMessage())));
     }
 }

@@ -18,22 +18,8 @@ import java.util.Optional;
  * (the same bytes again, on a spare as far as its copy has got). Coming back is the same seen from the node. An empty node
  * counts as one byte, so that there is something to be done with.
  */
-final class Progress {
-    private final Situation s;
-
-    private Progress(Situation situation) {
-        this.s = situation;
-    }
-
-    static int leaving(Situation situation) {
-        return new Progress(situation).evacuated();
-    }
-
-    static int returning(Situation situation) {
-        return new Progress(situation).restored();
-    }
-
-    private int evacuated() {
+record Progress(Situation s) {
+    int evacuated() {
         if (s.recorded().isEmpty()) {
             return 0;
         }
@@ -64,7 +50,7 @@ final class Progress {
         return Math.max(bySlots, byWorker);
     }
 
-    private int restored() {
+    int restored() {
         Optional<Recorded> recorded = s.recorded();
         if (recorded.isEmpty()) {
             return 100;

@@ -3,12 +3,9 @@ package dev.redismaintenance.operator.report;
 import static dev.redismaintenance.api.ConditionType.NodesDiffer;
 import static dev.redismaintenance.api.ConditionType.ReducedRedundancy;
 
-import dev.redismaintenance.api.Condition;
-import dev.redismaintenance.api.ConditionStatus;
 import dev.redismaintenance.api.ConditionType;
 import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.operator.observe.WorkerObservation;
-import dev.redismaintenance.operator.report.MaintenanceRisks.Risk;
 import dev.redismaintenance.operator.resource.ConditionList;
 import dev.redismaintenance.operator.resource.Finding;
 import dev.redismaintenance.plan.Decision;
@@ -18,11 +15,9 @@ import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.Step;
 import dev.redismaintenance.plan.rehearsal.Rehearsal;
 import dev.redismaintenance.plan.replica.TakeoverNotes;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -34,9 +29,6 @@ final class RiskReport {
     private static final Set<Step.Kind> DECIDING =
             Set.of(Step.Kind.TakeSnapshot, Step.Kind.RecordLoan, Step.Kind.RecordTransfers, Step.Kind.Handover);
 
-    private static final String SEPARATOR = ". ";
-    private static final int MOST_SENTENCES = 12;
-
     private RiskReport() {}
 
     /** @param dryRun the rehearsal, if only the plan was asked for */
@@ -44,12 +36,12 @@ final class RiskReport {
             ConditionList conditions, Situation s, Request request, Decision decision, Optional<Rehearsal> dryRun) {
         Optional<Situation> end = dryRun.map(Rehearsal::last).or(() -> foreseen(s, request, decision));
         end.ifPresentOrElse(
-                last -> add(conditions, ReducedRedundancy, MaintenanceRisks.of(last, true)),
+                last -> Remark.add(conditions, ReducedRedundancy, MaintenanceRisks.of(last, true)),
                 () -> keep(conditions, ReducedRedundancy, s));
         // a node that is away cannot be compared
         end.filter(last -> last.target().filter(Member::reachable).isPresent())
                 .ifPresentOrElse(
-                        last -> add(conditions, NodesDiffer, risks(TakeoverNotes.entering(last))),
+                        last -> Remark.add(conditions, NodesDiffer, differences(TakeoverNotes.entering(last))),
                         () -> keep(conditions, NodesDiffer, s));
     }
 
@@ -69,8 +61,8 @@ final class RiskReport {
     /** The risks end one by one on the way back. What remains after the restore is a difference, which {@code Restored} names. */
     static void leaving(ConditionList conditions, Situation s, Decision decision) {
         if (s.begun() && !(decision instanceof Decision.Done) && decision.reason() != Reason.CleaningUp) {
-            add(conditions, ReducedRedundancy, MaintenanceRisks.of(s, false));
-            add(conditions, NodesDiffer, risks(TakeoverNotes.leaving(s)));
+            Remark.add(conditions, ReducedRedundancy, MaintenanceRisks.of(s, false));
+            Remark.add(conditions, NodesDiffer, differences(TakeoverNotes.leaving(s)));
         }
     }
 
@@ -80,48 +72,14 @@ final class RiskReport {
                 .filter(pod -> entering)
                 .map(pod -> pod.rehearsal().last())
                 .toList();
-        join(
-                conditions,
-                ReducedRedundancy,
-                seen,
-                ends.stream().flatMap(last -> MaintenanceRisks.of(last, true).stream()));
-        join(
-                conditions,
-                NodesDiffer,
-                seen,
-                ends.stream().flatMap(last -> risks(TakeoverNotes.entering(last)).stream()));
+        Stream<Remark> risks = ends.stream().flatMap(last -> MaintenanceRisks.of(last, true));
+        Stream<Remark> differences = ends.stream().flatMap(last -> differences(TakeoverNotes.entering(last)));
+        Remark.add(conditions, ReducedRedundancy, Stream.concat(Remark.ofPods(seen, ReducedRedundancy), risks));
+        Remark.add(conditions, NodesDiffer, Stream.concat(Remark.ofPods(seen, NodesDiffer), differences));
     }
 
-    private static void join(
-            ConditionList conditions, ConditionType type, WorkerObservation seen, Stream<Risk> foreseen) {
-        Stream<Risk> reported = seen.children().stream()
-                .flatMap(pod -> ConditionList.find(pod, type).stream())
-                .flatMap(RiskReport::risks);
-        add(conditions, type, Stream.concat(reported, foreseen).toList());
-    }
-
-    private static Stream<Risk> risks(Condition reported) {
-        return Stream.of(Finding.values())
-                .filter(kind -> kind.name().equals(reported.getReason()))
-                .map(kind -> new Risk(kind, reported.getMessage()));
-    }
-
-    private static List<Risk> risks(List<TakeoverNotes.Note> notes) {
+    private static Stream<Remark> differences(List<TakeoverNotes.Note> notes) {
         return notes.stream()
-                .map(note -> new Risk(note.compared() ? Finding.NotAlike : Finding.NotCompared, note.sentence()))
-                .toList();
-    }
-
-    private static void add(ConditionList conditions, ConditionType type, List<Risk> risks) {
-        List<Risk> worstFirst =
-                risks.stream().sorted(Comparator.comparing(Risk::kind)).toList();
-        if (!worstFirst.isEmpty()) {
-            String message = worstFirst.stream()
-                    .map(Risk::sentence)
-                    .distinct()
-                    .limit(MOST_SENTENCES)
-                    .collect(Collectors.joining(SEPARATOR));
-            conditions.add(type, ConditionStatus.True, worstFirst.get(0).kind(), message);
-        }
+                .map(note -> new Remark(note.compared() ? Finding.NotAlike : Finding.NotCompared, note.sentence()));
     }
 }

@@ -68,7 +68,6 @@ public final class StatusReport {
     private final NodeMaintenanceStatus previous;
     private final Optional<Rehearsal> rehearsal;
     private final PodDecision considered;
-    private final boolean attached;
     private final boolean looked;
     private final Optional<WantedSnapshot> wanted;
     private final boolean entering;
@@ -86,13 +85,12 @@ public final class StatusReport {
         this.previous = Optional.ofNullable(resource.getStatus()).orElseGet(NodeMaintenanceStatus::new);
         this.rehearsal = considered.rehearsal();
         this.considered = considered;
-        this.attached = situation.remembered().reverted().replicaRole();
         this.wanted = wanted;
         this.entering = Intent.wants(resource);
         this.stuck = stuck;
         this.overdueAfter = overdueAfter;
         this.now = Instant.parse(now);
-        this.conditions = new ConditionList(previous.getConditions(), resource.getMetadata().getGeneration(), now);
+        this.conditions = new ConditionList(resource, now);
     }
 
     /**
@@ -151,14 +149,12 @@ public final class StatusReport {
         }
         status.setConditions(conditions.list());
         status.setGates(gates());
-        Optional.ofNullable(resource.getSpec().getPodName()).filter(name -> !name.isEmpty()).ifPresentOrElse(name -> {
-            NodeStatus node = node();
-            status.setNodes(List.of(node));
-            status.setTarget("pod/" + name);
-            status.setShards(node.getShards());
-            status.setProgressPercent(node.getProgressPercent());
-            status.setProgress(node.getProgressPercent() + "%");
-        }, () -> status.setTarget("node/" + resource.getSpec().getNodeName()));
+        NodeStatus node = node();
+        status.setNodes(List.of(node));
+        status.setTarget("pod/" + resource.getSpec().getPodName());
+        status.setShards(node.getShards());
+        status.setProgressPercent(node.getProgressPercent());
+        status.setProgress(node.getProgressPercent() + "%");
         snapshot().or(this::missed).ifPresent(status::setSnapshot);
         if (s.node().isPresent()) {
             new MoveReport(s, previous, entering).fill(status);
@@ -169,7 +165,7 @@ public final class StatusReport {
     }
 
     private Optional<String> since() {
-        return s.mark().flatMap(Mark::time).or(() -> s.recorded().filter(Recorded::thisActivation).isPresent() || onlyKnownFromBefore()
+        return s.mark().flatMap(Mark::time).or(() -> s.begun() || onlyKnownFromBefore()
                 ? Optional.ofNullable(previous.getSince()) : Optional.empty());
     }
 
@@ -373,9 +369,9 @@ public final class StatusReport {
             status = True;
         } else if (!resource.getSpec().isEvictHaReplica()) {
             finding = Finding.NotRequested;
-        } else if (attached) {
+        } else if (s.remembered().reverted().replicaRole()) {
             finding = Finding.AttachedByOthers;
-        } else if (s.recorded().filter(r -> !r.loans().isEmpty()).isPresent()) {
+        } else if (!s.loans().isEmpty()) {
             finding = Finding.BeingMoved;
         } else {
             finding = stays() ? Finding.NoSpare : Finding.NotAsked;
@@ -473,7 +469,7 @@ public final class StatusReport {
         node.setShards(entering && s.hasLeft() ? "0/0" : shards);
         node.setSlots(member.map(m -> m.slots().count()).orElse(0));
         s.recorded().filter(Recorded::thisActivation).map(r -> r.placement().dataBytes()).ifPresent(node::setDataBytes);
-        int underWay = entering ? Progress.leaving(s) : Progress.returning(s);
+        int underWay = entering ? new Progress(s).evacuated() : new Progress(s).restored();
         int percent = decision instanceof Decision.Done || (entering && s.hasLeft()) ? 100 : underWay;
         // a snapshot that somebody wrote may speak of any number of bytes
         node.setProgressPercent(Math.max(0, Math.min(100, percent)));

@@ -70,7 +70,7 @@ public final class WorkerReport {
         this.entering = Intent.wants(resource);
         this.now = now;
         this.overdueAfter = overdueAfter;
-        this.conditions = new ConditionList(previous.getConditions(), resource.getMetadata().getGeneration(), now);
+        this.conditions = new ConditionList(resource, now);
         this.outcomes = Outcomes.of(resource, seen.children());
     }
 
@@ -206,7 +206,7 @@ public final class WorkerReport {
     }
 
     private static Finding finding(Condition c) {
-        return Stream.of(Finding.values()).filter(f -> f.name().equals(c.getReason())).findFirst().orElse(Finding.NotAsked);
+        return Finding.of(c).orElse(Finding.NotAsked);
     }
 
     /** What the pods say that have ended stands, for nobody else can say it any more. */

@@ -21,9 +21,10 @@ public final class ConditionList {
     private final String now;
     private final List<Condition> conditions = new ArrayList<>();
 
-    public ConditionList(List<Condition> previous, Long generation, String now) {
-        this.previous = previous;
-        this.generation = generation;
+    /** Begins the conditions of the resource's next status. */
+    public ConditionList(NodeMaintenance resource, String now) {
+        this.previous = resource.getStatus() == null ? List.of() : resource.getStatus().getConditions();
+        this.generation = resource.getMetadata().getGeneration();
         this.now = now;
     }
 

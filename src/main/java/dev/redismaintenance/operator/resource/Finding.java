@@ -1,7 +1,9 @@
 package dev.redismaintenance.operator.resource;
 
+import dev.redismaintenance.api.Condition;
 import dev.redismaintenance.plan.pod.InService;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The reasons of the conditions beside Ready: what was found, each with the sentence that explains it, and what to do where somebody should
@@ -134,6 +136,11 @@ public enum Finding {
     Finding(String sentence, String fix) {
         this.sentence = sentence;
         this.fix = Optional.of(fix);
+    }
+
+    /** Returns the reason of a condition, if it is a finding that this version knows. */
+    public static Optional<Finding> of(Condition condition) {
+        return Stream.of(values()).filter(finding -> finding.name().equals(condition.getReason())).findFirst();
     }
 
     public String sentence() {

@@ -37,10 +37,8 @@ public final class PodFindings {
                 .toList();
         Optional<Condition> condition = ConditionList.find(resource, type).filter(c -> entries.isEmpty());
         return condition
-                .flatMap(c -> reasons.stream()
-                        .filter(r -> r.name().equals(c.getReason()))
-                        .findFirst()
-                        .map(r -> List.of(new Entry("", r, c.getMessage()))))
+                .flatMap(c ->
+                        Finding.of(c).filter(reasons::contains).map(r -> List.of(new Entry("", r, c.getMessage()))))
                 .orElse(entries);
     }
 

@@ -9,7 +9,6 @@ import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.slots.Transfer;
 import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.Member;
-import dev.redismaintenance.cluster.view.Placement;
 import dev.redismaintenance.cluster.view.Redescribed;
 import dev.redismaintenance.plan.Admission;
 import dev.redismaintenance.plan.Recorded;
@@ -45,9 +44,7 @@ final class Imagined {
     private Situation after(Step step) {
         // the switch over a sealed type is not in Java 17
         if (step instanceof Step.TakeSnapshot) {
-            return s.with(Optional.of(new Recorded(SNAPSHOT, Placement.of(s.view(), s.node().orElseThrow(), request.podName(),
-                    request.uid(),
-                    request.name(), request.now(), request.reason()), List.of(), true, Optional.empty(), List.of(), List.of(),
+            return s.with(Optional.of(new Recorded(SNAPSHOT, s.toRecord(request), List.of(), true, Optional.empty(), List.of(), List.of(),
                     false, Admission.sole(s.pod().flatMap(PodFacts::kubernetesNode)))));
         } else if (step instanceof Step.WriteMark w) {
             return marked(Optional.of(w.mark()));

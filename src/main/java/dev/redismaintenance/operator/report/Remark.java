@@ -1,0 +1,37 @@
+package dev.redismaintenance.operator.report;
+
+import dev.redismaintenance.api.ConditionStatus;
+import dev.redismaintenance.api.ConditionType;
+import dev.redismaintenance.operator.observe.WorkerObservation;
+import dev.redismaintenance.operator.resource.ConditionList;
+import dev.redismaintenance.operator.resource.Finding;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** One sentence of a condition that may have several, such as {@code ReducedRedundancy} or {@code ClientsAffected}. */
+record Remark(Finding kind, String sentence) {
+    private static final int MOST_SENTENCES = 12;
+
+    /** Returns what the pods of a worker report in this condition. */
+    static Stream<Remark> ofPods(WorkerObservation worker, ConditionType type) {
+        return worker.children().stream()
+                .flatMap(pod -> ConditionList.find(pod, type).stream())
+                .flatMap(
+                        reported -> Finding.of(reported).map(kind -> new Remark(kind, reported.getMessage())).stream());
+    }
+
+    /** Adds the condition if there is a remark. The worst one comes first, and gives the reason. */
+    static void add(ConditionList conditions, ConditionType type, Stream<Remark> remarks) {
+        List<Remark> worstFirst =
+                remarks.sorted(Comparator.comparing(Remark::kind)).toList();
+        if (!worstFirst.isEmpty()) {
+            Finding worst = worstFirst.get(0).kind();
+            ConditionStatus status =
+                    worst == Finding.ClientsNotChecked ? ConditionStatus.Unknown : ConditionStatus.True;
+            Stream<String> sentences = worstFirst.stream().map(Remark::sentence).distinct();
+            conditions.add(type, status, worst, sentences.limit(MOST_SENTENCES).collect(Collectors.joining(". ")));
+        }
+    }
+}
