@@ -5,7 +5,6 @@ import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.SlotRanges;
 import dev.redismaintenance.cluster.node.NodeReport;
 import dev.redismaintenance.cluster.view.ClusterView;
-import dev.redismaintenance.cluster.view.Member;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -38,7 +37,7 @@ public record Ownership(Map<NodeId, Seat> seats, long epoch) {
     public static Ownership of(ClusterView view) {
         Map<NodeId, Seat> seats = new TreeMap<>();
         view.all().stream().filter(m -> !m.isolated()).forEach(m -> seats.put(m.id(), new Seat(m.name(), m.role(), m.primary(), m.slots(), m.configEpoch())));
-        return new Ownership(seats, view.all().stream().map(Member::report).flatMap(Optional::stream).mapToLong(NodeReport::currentEpoch).max().orElse(0));
+        return new Ownership(seats, view.reports().mapToLong(NodeReport::currentEpoch).max().orElse(0));
     }
 
     /** Returns the highest config epoch of a primary, which every failover raises. */

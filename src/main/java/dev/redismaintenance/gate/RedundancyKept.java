@@ -3,7 +3,6 @@ package dev.redismaintenance.gate;
 import static dev.redismaintenance.gate.GateName.RedundancyKept;
 
 import dev.redismaintenance.cluster.NodeId;
-import dev.redismaintenance.cluster.node.Setting;
 import dev.redismaintenance.cluster.text.Plural;
 import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.Member;
@@ -50,7 +49,7 @@ final class RedundancyKept implements Gate {
                     + "memory, repair that, and run BGSAVE on it");
         }
         long good = after.replicasOf(primary.id()).stream().filter(m -> staysGood(question, m)).count();
-        int demanded = primary.report().flatMap(r -> r.setting(Setting.MIN_REPLICAS_TO_WRITE)).map(Integer::parseInt).orElse(0);
+        int demanded = primary.minReplicasToWrite();
         if (good < demanded) {
             return Verdict.refused(RedundancyKept, "the shard of " + primary.name() + " would accept no more writes: "
                     + "min-replicas-to-write is "

@@ -3,7 +3,6 @@ package dev.redismaintenance.plan;
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.node.NodeReport;
 import dev.redismaintenance.cluster.view.ClusterView;
-import dev.redismaintenance.cluster.view.Member;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -69,7 +68,7 @@ public record ElectionPause(Map<NodeId, Instant> stood, Map<NodeId, Instant> suc
 
     /** Only of servers that have the rule. */
     private static Optional<Duration> timeout(ClusterView view, NodeId node) {
-        Optional<NodeReport> report = view.member(node).flatMap(Member::report).filter(r -> r.flavour().equals("redis"));
+        Optional<NodeReport> report = view.report(node).filter(r -> r.flavour().equals("redis"));
         return report.flatMap(NodeReport::nodeTimeout);
     }
 }

@@ -21,8 +21,7 @@ public record FailureDomain(String kind, Map<String, String> byWorker) {
     /** Returns the zones, if the cluster's pods span enough of them. */
     public static Optional<FailureDomain> zones(ClusterView view) {
         Map<String, String> zones = new HashMap<>();
-        view.all().stream()
-                .flatMap(member -> member.pod().stream())
+        view.pods()
                 .forEach(pod -> pod.kubernetesNode()
                         .ifPresent(worker -> pod.zone().ifPresent(zone -> zones.put(worker, zone))));
         return Optional.of(new FailureDomain("zone", Map.copyOf(zones)))

@@ -114,7 +114,7 @@ public final class Relocation {
 
     private Optional<WorkerLoss.Risk> avoidedRisk(FailureDomain domain) {
         Optional<Member> own = s.target();
-        Optional<Member> primary = s.node().flatMap(s.view()::primaryOf);
+        Optional<Member> primary = s.primary();
         if (primary.filter(m -> majorityRisksWith(m, domain).isEmpty()).isEmpty()) {
             return Optional.empty();
         }

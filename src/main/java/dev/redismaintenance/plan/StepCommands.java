@@ -65,10 +65,8 @@ final class StepCommands {
     }
 
     private static Set<String> toLetGo(NodeId node, ClusterView view) {
-        boolean staysMember = view.member(node)
-                .flatMap(Member::report)
-                .filter(NodeReport::letsGoAsMember)
-                .isPresent();
+        boolean staysMember =
+                view.report(node).filter(NodeReport::letsGoAsMember).isPresent();
         return staysMember ? Set.of(REPLICATE) : Set.of(REPLICATE, RESET, MEET);
     }
 

@@ -1,5 +1,6 @@
 package dev.redismaintenance.plan;
 
+import dev.redismaintenance.cluster.text.PodText;
 import java.util.List;
 import java.util.Set;
 
@@ -18,6 +19,11 @@ public record Trouble(Reason reason, String message) {
     /** Returns whether no server has answered at all, not even with an error. */
     public boolean noAnswer() {
         return reason == Reason.PodNotRunning || reason == Reason.PodFailing || reason == Reason.NodeUnreachable;
+    }
+
+    /** Returns the same trouble with the name of the pod in its message. */
+    public Trouble about(String pod) {
+        return new Trouble(reason, PodText.about(pod, message));
     }
 
     /** Nothing is done for it. */

@@ -96,6 +96,20 @@ public record PodFacts(String name, String uid, Optional<String> ip, Optional<St
         return mark.filter(m -> !m.open()).isPresent();
     }
 
+    public boolean isOn(String worker) {
+        return kubernetesNode.equals(Optional.of(worker));
+    }
+
+    /** Returns whether it runs and has an address, so that its server can be asked. */
+    public boolean canBeAsked() {
+        return running && ip.isPresent();
+    }
+
+    /** Returns whether both pods have the same controller. Pods without one have nothing in common. */
+    public boolean hasControllerOf(PodFacts other) {
+        return reach.controller().isPresent() && reach.controller().equals(other.reach.controller());
+    }
+
     /** One of its IPs is this. */
     public boolean at(String host) {
         return ip.filter(host::equals).isPresent() || reach.ips().contains(host);

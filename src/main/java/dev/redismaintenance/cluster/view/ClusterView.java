@@ -132,6 +132,20 @@ public final class ClusterView {
         return all().stream().filter(Member::voter);
     }
 
+    /** The pods of the members, as far as they are known. */
+    public Stream<PodFacts> pods() {
+        return all().stream().flatMap(m -> m.pod().stream());
+    }
+
+    /** The answers of the members that have answered. */
+    public Stream<NodeReport> reports() {
+        return all().stream().flatMap(m -> m.report().stream());
+    }
+
+    public Optional<NodeReport> report(NodeId id) {
+        return member(id).flatMap(Member::report);
+    }
+
     /** More than half of the voters: what an election needs. */
     public int quorum() {
         return (int) voters().count() / 2 + 1;
@@ -178,7 +192,7 @@ public final class ClusterView {
 
     /** Returns whether each server that was read tells what the operator's user may run. */
     public boolean hasKnownPermissions() {
-        return all().stream().flatMap(m -> m.profile().stream()).allMatch(profile -> profile.hasKnownPermissions());
+        return reports().allMatch(report -> report.profile().hasKnownPermissions());
     }
 
     /** Atomic migrations that are going on, each as its source or else its target tells. */

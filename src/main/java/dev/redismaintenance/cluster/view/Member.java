@@ -8,6 +8,7 @@ import dev.redismaintenance.cluster.node.GossipState;
 import dev.redismaintenance.cluster.node.NodeReport;
 import dev.redismaintenance.cluster.node.NodeRow;
 import dev.redismaintenance.cluster.node.Profile;
+import dev.redismaintenance.cluster.node.Setting;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import java.util.Optional;
 
@@ -32,6 +33,11 @@ public record Member(NodeId id, Address address, Role role, Optional<NodeId> pri
     /** Only primaries that own slots elect. */
     public boolean voter() {
         return role == Role.PRIMARY && !slots.isEmpty();
+    }
+
+    /** A primary without slots: a spare, one whose slots have moved, or one that has failed and was replaced. */
+    public boolean emptyPrimary() {
+        return role == Role.PRIMARY && slots.isEmpty();
     }
 
     /** A voter whose vote would arrive: it answers, sees the cluster in order, and nobody holds it for failed. */
@@ -106,6 +112,11 @@ public record Member(NodeId id, Address address, Role role, Optional<NodeId> pri
 
     public Optional<String> setting(String name) {
         return report.flatMap(r -> r.setting(name));
+    }
+
+    /** Returns how many good replicas it needs to accept writes. */
+    public int minReplicasToWrite() {
+        return setting(Setting.MIN_REPLICAS_TO_WRITE).map(Integer::parseInt).orElse(0);
     }
 
     /** A replica whose initial copy is over and whose link is up, however far it lags. */

@@ -38,9 +38,7 @@ record BudgetWait(Kubernetes kubernetes) {
         String name = worker.getSpec().getNodeName();
         try {
             List<PodFacts> refused = kubernetes.pods(r.namespace().name()).stream()
-                    .filter(pod -> pod.kubernetesNode().equals(Optional.of(name))
-                            && pod.leave().released()
-                            && !pod.terminating())
+                    .filter(pod -> pod.isOn(name) && pod.leave().released() && !pod.terminating())
                     .filter(pod -> unseen || pod.leave().admitted().isPresent())
                     .toList();
             Optional<DrainForecast> held = refused.isEmpty()

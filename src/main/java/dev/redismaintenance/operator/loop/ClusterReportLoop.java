@@ -6,6 +6,7 @@ import dev.redismaintenance.cluster.text.TimeText;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.PodQuery;
+import dev.redismaintenance.operator.memory.ServerAnswers;
 import dev.redismaintenance.operator.observe.ClusterOverview;
 import dev.redismaintenance.operator.report.ClusterReport;
 import dev.redismaintenance.operator.resource.Intent;
@@ -45,12 +46,11 @@ record ClusterReportLoop(Kubernetes kubernetes, ClusterOverview overview, Clock 
             ClusterOverview.Seen seen = overview.look(
                     namespace,
                     pod -> withoutOrdinal(pod.name()).equals(withoutOrdinal(seed)),
-                    PodQuery.named(List.of(seed)));
+                    PodQuery.named(List.of(seed)),
+                    new ServerAnswers());
             return report.of(seen, released);
         } catch (KubernetesException e) {
-            if (!e.forbidden()) {
-                throw e;
-            }
+            e.unlessForbidden();
             return report.failed(ErrorReporter.forbidden(e));
         }
     }

@@ -51,10 +51,7 @@ record PodRelease(MaintenanceRequest asked, Duration waited, Instant now) {
         Decision decision = decided.reason() == Reason.WaitingForRelease
                 ? EnterPlanner.decide(seen, asked.toPlan(now).in(Scope.MOVE))
                 : decided;
-        Optional<LeaveRequest.Kind> kind = seen.pod()
-                .flatMap(pod -> pod.leave().request())
-                .map(LeaveRequest::kind)
-                .filter(any -> asked.wants() && !asked.dryRun());
+        Optional<LeaveRequest.Kind> kind = requestedBy(seen).filter(any -> asked.wants() && !asked.dryRun());
         ReleaseRequest request = new ReleaseRequest(
                 kind, progress(seen, decision), decision.reason().hold(), waited);
         return ReleasePlanner.decide(seen, request).granted();
@@ -91,13 +88,14 @@ record PodRelease(MaintenanceRequest asked, Duration waited, Instant now) {
     }
 
     private boolean redirectsClients(Situation seen) {
-        return seen.pod()
-                        .flatMap(pod -> pod.leave().request())
-                        .filter(request -> request.kind() != LeaveRequest.Kind.Drain)
-                        .isPresent()
+        return requestedBy(seen).filter(kind -> kind != LeaveRequest.Kind.Drain).isPresent()
                 && waited.compareTo(REDIRECT_TIME) < 0
                 && seen.recorded()
                         .filter(recorded -> !recorded.placement().own().slots().isEmpty())
                         .isPresent();
+    }
+
+    private static Optional<LeaveRequest.Kind> requestedBy(Situation seen) {
+        return seen.pod().flatMap(pod -> pod.leave().request()).map(LeaveRequest::kind);
     }
 }

@@ -84,8 +84,7 @@ public final class ReleaseCheck {
         if (release.granted()) {
             return Optional.empty();
         }
-        boolean silence =
-                s.node().flatMap(s.view()::primaryOf).filter(Member::reachable).isEmpty();
+        boolean silence = s.primary().filter(Member::reachable).isEmpty();
         return Optional.of(HoldText.of(s, release.cost()) + (silence ? SLOW_SERVERS : ""));
     }
 
@@ -126,7 +125,7 @@ public final class ReleaseCheck {
     /** The cache may not show yet that another pod of the shard is terminating, or has the label. */
     private Situation withFreshPods(String namespace, Situation s, PodFacts own) throws KubernetesException {
         ClusterView view = s.view();
-        List<Member> others = s.node().flatMap(view::primaryOf).stream()
+        List<Member> others = s.primary().stream()
                 .flatMap(primary -> s.view().shardOf(primary.id()))
                 .filter(m -> m.reachable()
                         && m.pod().filter(pod -> !pod.name().equals(own.name())).isPresent())
@@ -163,8 +162,7 @@ public final class ReleaseCheck {
                         .filter(m -> pod.leave().request().isPresent() && ProgressReader.holds(m))
                         .filter(m -> (names(m, pod) && !ProgressReader.is(m, Fact.SERVES))
                                 || (Intent.hasNodeName(m)
-                                        && pod.kubernetesNode()
-                                                .equals(Optional.of(m.getSpec().getNodeName()))));
+                                        && pod.isOn(m.getSpec().getNodeName())));
         return candidates.min(Comparator.comparing(Intent::hasNodeName)
                 .thenComparing(m -> ProgressReader.is(m, Fact.SERVES))
                 .thenComparing(m -> !ProgressReader.holds(m)));

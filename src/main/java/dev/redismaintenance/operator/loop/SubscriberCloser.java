@@ -3,7 +3,6 @@ package dev.redismaintenance.operator.loop;
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.node.NodeReport;
 import dev.redismaintenance.cluster.text.Plural;
-import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.operator.observe.Observation;
@@ -22,7 +21,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.slf4j.Logger;
@@ -46,8 +44,10 @@ record SubscriberCloser(Kubernetes kubernetes, Servers servers) {
         SubscriberNotes.parse(SubscriberNotes.text(r.resource())).forEach(server -> noted.put(server.node(), server));
         Set<NodeId> due = new TreeSet<>(ShardChanges.affected(s, decision));
         noted.values().stream()
-                .filter(server ->
-                        report(s, server.node()).filter(server::shardChanged).isPresent())
+                .filter(server -> s.view()
+                        .report(server.node())
+                        .filter(server::shardChanged)
+                        .isPresent())
                 .forEach(server -> due.add(server.node()));
         boolean over = ShardChanges.areOver(s, decision);
         boolean hasWork = !due.isEmpty() || (over && !noted.isEmpty());
@@ -58,7 +58,9 @@ record SubscriberCloser(Kubernetes kubernetes, Servers servers) {
         for (NodeId node : due) {
             try {
                 long count = renew(
-                        noted, report(s, node).orElseThrow(), seen.endpoints().get(node));
+                        noted,
+                        s.view().report(node).orElseThrow(),
+                        seen.endpoints().get(node));
                 if (count > 0) {
                     closed.add(
                             Plural.of(count, "connection") + " to " + s.view().nameOf(node));
@@ -75,10 +77,6 @@ record SubscriberCloser(Kubernetes kubernetes, Servers servers) {
                 .sum();
         r.memory().clients().listSubscribersAgainAt(r.now().plus(WHILE_MOVING).plusMillis(subscribers));
         publish(r, SubscriberNotes.write(over ? List.of() : noted.values()), closed);
-    }
-
-    private static Optional<NodeReport> report(Situation s, NodeId node) {
-        return s.view().member(node).flatMap(Member::report);
     }
 
     /** Closes what has ended since the server's note, replaces that note, and returns the number of closed connections. */

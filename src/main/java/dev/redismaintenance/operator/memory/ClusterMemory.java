@@ -9,46 +9,23 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /** What a process remembers about one cluster. The maintenance of a worker observes beside its pass, so each part is thread-safe. */
-public final class ClusterMemory {
-    private final ClusterId id;
-    private final ForeignFailovers foreignFailovers = new ForeignFailovers();
-    private final PendingFailovers failovers;
-    private final OthersAtWork othersAtWork;
-    private final LeftSlots leftSlots = new LeftSlots();
-    private final CrashedServers crashedServers = new CrashedServers();
-    private final Absences absences = new Absences();
-
-    ClusterMemory(ClusterId id, BooleanSupplier holdsLease, Consumer<Boolean> failoverResults) {
-        this.id = id;
-        this.failovers = new PendingFailovers(foreignFailovers, failoverResults);
-        this.othersAtWork = new OthersAtWork(holdsLease);
-    }
-
-    public ClusterId id() {
-        return id;
-    }
-
-    public PendingFailovers failovers() {
-        return failovers;
-    }
-
-    public ForeignFailovers foreignFailovers() {
-        return foreignFailovers;
-    }
-
-    public OthersAtWork othersAtWork() {
-        return othersAtWork;
-    }
-
-    public LeftSlots leftSlots() {
-        return leftSlots;
-    }
-
-    public CrashedServers crashedServers() {
-        return crashedServers;
-    }
-
-    public Absences absences() {
-        return absences;
+public record ClusterMemory(
+        ClusterId id,
+        PendingFailovers failovers,
+        ForeignFailovers foreignFailovers,
+        OthersAtWork othersAtWork,
+        LeftSlots leftSlots,
+        CrashedServers crashedServers,
+        Absences absences) {
+    static ClusterMemory empty(ClusterId id, BooleanSupplier holdsLease, Consumer<Boolean> failoverResults) {
+        ForeignFailovers foreign = new ForeignFailovers();
+        return new ClusterMemory(
+                id,
+                new PendingFailovers(foreign, failoverResults),
+                foreign,
+                new OthersAtWork(holdsLease),
+                new LeftSlots(),
+                new CrashedServers(),
+                new Absences());
     }
 }

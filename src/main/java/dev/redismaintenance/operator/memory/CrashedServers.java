@@ -3,7 +3,6 @@ package dev.redismaintenance.operator.memory;
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.node.NodeReport;
 import dev.redismaintenance.cluster.view.ClusterView;
-import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.server.Endpoint;
 import java.time.Duration;
 import java.time.Instant;
@@ -34,8 +33,7 @@ public final class CrashedServers {
         ClusterView view = seen;
         for (Map.Entry<NodeId, Endpoint> node : endpoints.entrySet()) {
             HangUp hangUp = crashes.get(node.getValue());
-            Optional<String> runId =
-                    seen.member(node.getKey()).flatMap(Member::report).map(NodeReport::runId);
+            Optional<String> runId = seen.report(node.getKey()).map(NodeReport::runId);
             if (hangUp != null && !hangUp.runId().equals(runId)) {
                 view = view.withReport(
                         node.getKey(), r -> r.with(r.persistence().thatEnded()));

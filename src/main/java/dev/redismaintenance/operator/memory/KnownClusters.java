@@ -34,12 +34,12 @@ public final class KnownClusters {
     KnownClusters(BooleanSupplier holdsLease, Consumer<Boolean> failoverResults) {
         this.holdsLease = holdsLease;
         this.failoverResults = failoverResults;
-        this.unassigned = new ClusterMemory(new ClusterId(0), holdsLease, failoverResults);
+        this.unassigned = ClusterMemory.empty(new ClusterId(0), holdsLease, failoverResults);
     }
 
     /** Returns the memory for a cluster that was not observed yet. */
     public synchronized ClusterMemory unknown() {
-        return new ClusterMemory(new ClusterId(++created), holdsLease, failoverResults);
+        return ClusterMemory.empty(new ClusterId(++created), holdsLease, failoverResults);
     }
 
     /** Returns the cluster whose pass works on a pod without a NodeMaintenance. All pods of no known cluster share one pass. */
@@ -75,10 +75,7 @@ public final class KnownClusters {
         ClusterMemory found = matching.stream()
                 .min(Comparator.comparing(assumed::equals))
                 .orElseGet(() -> clusters.containsKey(assumed) ? unknown() : assumed);
-        Set<String> pods = view.all().stream()
-                .flatMap(m -> m.pod().stream())
-                .map(PodFacts::name)
-                .collect(Collectors.toSet());
+        Set<String> pods = view.pods().map(PodFacts::name).collect(Collectors.toSet());
         boolean complete = !view.blind() && pods.size() == view.members().size();
         for (ClusterMemory known : matching) {
             Members before = clusters.remove(known);

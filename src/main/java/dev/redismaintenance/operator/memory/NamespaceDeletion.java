@@ -32,7 +32,7 @@ public final class NamespaceDeletion {
 
     /** Returns true once, when it finds that the namespace of a deleted resource is being deleted too. */
     public boolean detect(Kubernetes kubernetes, NodeMaintenance resource, Instant now) throws KubernetesException {
-        if (resource.getMetadata().getDeletionTimestamp() == null || ending) {
+        if (!resource.isMarkedForDeletion() || ending) {
             return false;
         }
         asked = asked.or(() -> Optional.of(now));

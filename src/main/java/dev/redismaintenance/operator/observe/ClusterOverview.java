@@ -1,7 +1,6 @@
 package dev.redismaintenance.operator.observe;
 
 import dev.redismaintenance.cluster.pod.PodFacts;
-import dev.redismaintenance.cluster.text.PodText;
 import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.ViewBuilder;
 import dev.redismaintenance.kubernetes.Kubernetes;
@@ -20,10 +19,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 
 /** Reads the state of a cluster for display. Decisions use {@link Observer}, which reads more. */
-public final class ClusterOverview {
-    private final Kubernetes kubernetes;
-    private final ClusterDiscovery discovery;
-
+public record ClusterOverview(Kubernetes kubernetes, ClusterDiscovery discovery) {
     /**
      * The state of one cluster.
      *
@@ -45,22 +41,15 @@ public final class ClusterOverview {
         this(kubernetes, new ClusterDiscovery(kubernetes, servers, executor));
     }
 
-    public ClusterOverview(Kubernetes kubernetes, ClusterDiscovery discovery) {
-        this.kubernetes = kubernetes;
-        this.discovery = discovery;
-    }
-
     /** @param nodes selects pods of the cluster; the other members are discovered from them */
     public Seen look(String namespace, Predicate<PodFacts> nodes) throws KubernetesException {
-        return look(namespace, nodes, PodQuery.ALL);
+        return look(namespace, nodes, PodQuery.ALL, new ServerAnswers());
     }
 
-    /** @param uncached the pods to read if the cache has none of the cluster */
-    public Seen look(String namespace, Predicate<PodFacts> nodes, PodQuery uncached) throws KubernetesException {
-        return look(namespace, nodes, uncached, new ServerAnswers());
-    }
-
-    /** @param answers those that the servers have given already; it receives the new ones */
+    /**
+     * @param uncached the pods to read if the cache has none of the cluster
+     * @param answers those that the servers have given already; it receives the new ones
+     */
     public Seen look(String namespace, Predicate<PodFacts> nodes, PodQuery uncached, ServerAnswers answers)
             throws KubernetesException {
         List<PodFacts> cached = kubernetes.pods(namespace);
@@ -120,9 +109,7 @@ public final class ClusterOverview {
             Optional<Trouble> error =
                     members.error(pod.name()).map(members.chosen(pod.name()).orElse(chosen)::trouble);
             if (error.isPresent()) {
-                return new Trouble(
-                        error.get().reason(),
-                        PodText.about(pod.name(), error.get().message()));
+                return error.get().about(pod.name());
             }
         }
         return selected.stream().anyMatch(pod -> members.report(pod.name()).isPresent())

@@ -67,6 +67,10 @@ public final class PodClassifier {
         Found(List<String> nodes, Map<String, Trouble> troubles, List<String> ignored) {
             this(nodes, troubles, ignored, new ArrayList<>());
         }
+
+        private void unreachable(String pod, String why) {
+            troubles.put(pod, new Trouble(Reason.NodeUnreachable, why));
+        }
     }
 
     /** Why a pod has given no report, where that tells something. */
@@ -98,13 +102,8 @@ public final class PodClassifier {
             return new Answer(pod, Optional.of(report), Optional.empty(), Optional.empty(), "", false);
         }
 
-        static Answer of(PodFacts pod, Trouble trouble) {
-            return new Answer(pod, Optional.empty(), Optional.of(trouble), Optional.empty(), "", false);
-        }
-
-        static Answer of(PodFacts pod, Trouble trouble, ServerException cause) {
-            return new Answer(
-                    pod, Optional.empty(), Optional.of(trouble), Optional.empty(), "", FoundPasswords.explains(cause));
+        static Answer of(PodFacts pod, Trouble trouble, boolean ownPassword) {
+            return new Answer(pod, Optional.empty(), Optional.of(trouble), Optional.empty(), "", ownPassword);
         }
 
         static Answer of(PodFacts pod, Silence silence, String blame) {
@@ -166,11 +165,7 @@ public final class PodClassifier {
 
     Found on(MaintenanceRequest resource, List<PodFacts> pods, ServerAnswers round) throws KubernetesException {
         String worker = resource.spec().getNodeName();
-        List<PodFacts> here = pods.stream()
-                .filter(p -> p.running()
-                        && p.ip().isPresent()
-                        && p.kubernetesNode().filter(worker::equals).isPresent())
-                .toList();
+        List<PodFacts> here = pods.stream().filter(p -> p.canBeAsked() && p.isOn(worker)).toList();
         List<Answer> answers = ask(resource, here, round);
         List<String> nodes = new ArrayList<>();
         Map<String, Trouble> troubles = new TreeMap<>();
@@ -189,8 +184,7 @@ public final class PodClassifier {
         }
         Found found = new Found(nodes, troubles, ignored);
         List<PodFacts> stopped = pods.stream()
-                .filter(p -> !here.contains(p)
-                        && p.kubernetesNode().filter(worker::equals).isPresent())
+                .filter(p -> !p.canBeAsked() && p.isOn(worker))
                 .filter(p -> p.reach().listening().server()
                         || pods.stream().anyMatch(other -> other.running() && siblings(p, other)))
                 .toList();
@@ -198,12 +192,7 @@ public final class PodClassifier {
             return found;
         }
         List<Answer> all = new ArrayList<>(answers);
-        all.addAll(ask(
-                resource,
-                pods.stream()
-                        .filter(p -> p.running() && p.ip().isPresent() && !here.contains(p))
-                        .toList(),
-                round));
+        all.addAll(ask(resource, pods.stream().filter(p -> p.canBeAsked() && !p.isOn(worker)).toList(), round));
         if (!silent.isEmpty()) {
             all.addAll(ask(resource, unrecognised(resource, silent, all), round));
             judge(silent, all, resource, found);
@@ -236,9 +225,7 @@ public final class PodClassifier {
     }
 
     private static boolean siblings(PodFacts one, PodFacts other) {
-        return !one.name().equals(other.name())
-                && one.reach().controller().isPresent()
-                && one.reach().controller().equals(other.reach().controller());
+        return !one.name().equals(other.name()) && one.hasControllerOf(other);
     }
 
     /** Handles a pod that cannot be read and that no known cluster lists. Unreadable pods of its controller may be its cluster. */
@@ -248,6 +235,7 @@ public final class PodClassifier {
         boolean single =
                 isSingle(pod, all.stream().filter(a -> a.trouble().isPresent()).map(Answer::pod));
         boolean optedIn = resource.automatic() && kubernetes.hasOptedIn(resource.namespace(), pod);
+        boolean besideCluster = all.stream().anyMatch(Answer::member);
         if (pod.reach().ignored() && optedIn) {
             found.troubles().compute(pod.name(), (name, trouble) -> UnlistedPod.optedIn(trouble));
         } else if (pod.reach().ignored() && single) {
@@ -255,11 +243,9 @@ public final class PodClassifier {
             found.ignored().add(pod.name());
         } else if (pod.reach().ignored()) {
             found.troubles().compute(pod.name(), (name, trouble) -> UnlistedPod.notIgnored(trouble));
-        } else if (answer.ownPassword() && all.stream().anyMatch(Answer::member)) {
-            found.troubles().compute(pod.name(), (name, trouble) -> UnlistedPod.alone(trouble, optedIn));
-        } else if (all.stream().anyMatch(Answer::member)) {
+        } else if (besideCluster && !answer.ownPassword()) {
             found.troubles().compute(pod.name(), (name, trouble) -> UnlistedPod.besideCluster(trouble, optedIn));
-        } else if (single) {
+        } else if (besideCluster || single) {
             found.troubles().compute(pod.name(), (name, trouble) -> UnlistedPod.alone(trouble, optedIn));
         }
     }
@@ -292,27 +278,14 @@ public final class PodClassifier {
             } else if (a.hasNothingToLose()) {
                 found.ignored().add(pod);
             } else if (blind || !judged && reticent.stream().anyMatch(r -> mayShareCluster(a, r, complete))) {
-                found.troubles()
-                        .put(
-                                pod,
-                                new Trouble(
-                                        Reason.NodeUnreachable,
-                                        "it does not answer, and the operator cannot determine whether it is a cluster node: "
-                                                + (blind
-                                                        ? "no cluster node of the namespace answers"
-                                                        : "servers of other pods do not answer all questions either")
-                                                + refusalOfAlike(a.pod(), all).orElse(a.blame())));
+                String cause = blind ? "no cluster node of the namespace answers"
+                        : "servers of other pods do not answer all questions either";
+                String why = "it does not answer, and the operator cannot determine whether it is a cluster node: " + cause;
+                found.unreachable(pod, why + refusalOfAlike(a.pod(), all).orElse(a.blame()));
             } else if (!judged && ofSilentCluster(a, all, resource.automatic())) {
-                String why = "it does not answer, nor do other pods like it, so they may form a cluster";
-                found.troubles().put(pod, new Trouble(Reason.NodeUnreachable, why + a.blame()));
+                found.unreachable(pod, "it does not answer, nor do other pods like it, so they may form a cluster" + a.blame());
             } else if (a.lost() && !judged) {
-                found.troubles()
-                        .put(
-                                pod,
-                                new Trouble(
-                                        Reason.NodeUnreachable,
-                                        "it runs a Redis or Valkey server, but its port cannot be determined"
-                                                + a.blame()));
+                found.unreachable(pod, "it runs a Redis or Valkey server, but its port cannot be determined" + a.blame());
             } else {
                 found.ignored().add(pod);
             }
@@ -324,7 +297,7 @@ public final class PodClassifier {
      * such a node, with slots, has not answered.
      */
     private static void doubt(List<Answer> silent, List<Answer> all, MaintenanceRequest resource, Found found) {
-        Set<NodeId> answered = all.stream().flatMap(a -> a.report().stream()).map(NodeReport::id).collect(Collectors.toSet());
+        Set<NodeId> answered = answered(all);
         boolean missing = rows(all)
                 .filter(row -> !row.slots().isEmpty() && !answered.contains(row.id()))
                 .anyMatch(row -> all.stream().noneMatch(a -> SilentPod.names(row, a.pod())));
@@ -333,7 +306,7 @@ public final class PodClassifier {
             boolean server = !a.pod().reach().ignored() && all.stream().anyMatch(other -> other.member() && alike(a.pod(), other.pod()));
             if (missing && server && !judged && !a.hasNothingToLose() && found.ignored().remove(a.pod().name())) {
                 String why = "it does not answer, and it may be a primary that the other nodes name by another address";
-                found.troubles().put(a.pod().name(), new Trouble(Reason.NodeUnreachable, why + a.blame()));
+                found.unreachable(a.pod().name(), why + a.blame());
             }
         }
     }
@@ -394,19 +367,18 @@ public final class PodClassifier {
         Set<String> asked = answers.stream().map(a -> a.pod().name()).collect(Collectors.toSet());
         List<PodFacts> more = kubernetes.pods(resource.namespace(), query);
         return more.stream()
-                .filter(p -> p.running() && p.ip().isPresent() && !asked.contains(p.name()))
-                .filter(p -> p.kubernetesNode()
-                        .filter(resource.spec().getNodeName()::equals)
-                        .isEmpty())
+                .filter(p -> p.canBeAsked() && !asked.contains(p.name()))
+                .filter(p -> !p.isOn(resource.spec().getNodeName()))
                 .toList();
+    }
+
+    private static Set<NodeId> answered(List<Answer> answers) {
+        return answers.stream().flatMap(a -> a.report().stream()).map(NodeReport::id).collect(Collectors.toSet());
     }
 
     /** Returns whether every node that a server names has answered too. */
     private static boolean accountedFor(List<Answer> answers) {
-        Set<NodeId> answered = answers.stream()
-                .flatMap(a -> a.report().stream())
-                .map(NodeReport::id)
-                .collect(Collectors.toSet());
+        Set<NodeId> answered = answered(answers);
         return answers.stream()
                 .filter(Answer::member)
                 .flatMap(a -> a.report().stream())
@@ -431,12 +403,9 @@ public final class PodClassifier {
 
     /** Returns whether the pod runs another program: it has no server's command, and its controller has no member that answers. */
     private static boolean another(PodFacts pod, List<Answer> answers) {
-        Optional<Reach.Controller> controller = pod.reach().controller();
-        return controller.isPresent()
+        return pod.reach().controller().isPresent()
                 && !pod.reach().listening().server()
-                && answers.stream()
-                        .filter(Answer::member)
-                        .noneMatch(a -> a.pod().reach().controller().equals(controller));
+                && answers.stream().noneMatch(a -> a.member() && a.pod().hasControllerOf(pod));
     }
 
     private static Stream<NodeRow> rows(List<Answer> answers) {
@@ -489,14 +458,14 @@ public final class PodClassifier {
         }
         return reply instanceof ClusterDiscovery.Reply.Report answered
                 ? Answer.of(pod, answered.report())
-                : Answer.of(pod, ((ClusterDiscovery.Reply.NotAsked) reply).invalid());
+                : Answer.of(pod, ((ClusterDiscovery.Reply.NotAsked) reply).invalid(), false);
     }
 
     /** Hints cost a call to the API server, so they are read only for a pod that may stop the maintenance. */
     private PodHints hints(MaintenanceRequest resource, PodFacts pod, ServerException e) {
         if (FoundPasswords.explains(e)
                 || pod.reach().ignored()
-                || !pod.kubernetesNode().equals(Optional.of(resource.spec().getNodeName()))) {
+                || !pod.isOn(resource.spec().getNodeName())) {
             return PodHints.NONE;
         }
         try {
@@ -514,9 +483,9 @@ public final class PodClassifier {
                     : new Answer(pod, Optional.empty(), Optional.of(chosen.trouble(e)), Optional.of(Silence.OTHER_PROGRAM), "", false);
             case Unreachable -> Answer.of(pod, silence(pod, chosen, e), chosen.blame(e.kind()));
             case AuthenticationFailed, TlsMismatch ->
-                Answer.of(pod, ConnectionDiagnosis.of(e, chosen, hints(resource, pod, e)), e);
+                Answer.of(pod, ConnectionDiagnosis.of(e, chosen, hints(resource, pod, e)), FoundPasswords.explains(e));
             case NotPermitted, SettingsInvalid, Loading, OutOfMemory, Refused, Unsupported ->
-                Answer.of(pod, chosen.trouble(e));
+                Answer.of(pod, chosen.trouble(e), false);
         };
     }
 

@@ -41,7 +41,7 @@ record ReadFailure(
                     "there is no pod " + name + " in namespace " + namespace
                             + ", the namespace of this NodeMaintenance. The maintenance starts when the pod exists"));
         }
-        if (!runs(pod.get())) {
+        if (!pod.get().canBeAsked()) {
             return Optional.of(ConnectionDiagnosis.notRunning(name, hints.apply(name)));
         }
         if (members.report(name).filter(ReadFailure::belongsNowhere).isPresent()) {
@@ -89,7 +89,7 @@ record ReadFailure(
         return members.probes().stream()
                 .filter(probe -> probe.report().isEmpty())
                 .map(Probe::pod)
-                .min(Comparator.comparing((PodFacts p) -> !runs(p))
+                .min(Comparator.comparing((PodFacts p) -> !p.canBeAsked())
                         .thenComparing(members::isSilent)
                         .thenComparing(p -> !p.name().equals(name))
                         .thenComparing(PodFacts::name))
@@ -99,11 +99,11 @@ record ReadFailure(
 
     private Trouble of(PodFacts silent) {
         PodHints known = hints.apply(silent.name());
-        Trouble trouble = members.error(silent.name())
+        return members.error(silent.name())
                 .map(e ->
                         ConnectionDiagnosis.of(e, members.chosen(silent.name()).orElse(chosen), known))
-                .orElseGet(() -> ConnectionDiagnosis.notRunning(silent.name(), known));
-        return new Trouble(trouble.reason(), PodText.about(silent.name(), trouble.message()));
+                .orElseGet(() -> ConnectionDiagnosis.notRunning(silent.name(), known))
+                .about(silent.name());
     }
 
     private Trouble gone() {
@@ -120,10 +120,6 @@ record ReadFailure(
                         + namespace
                         + ". Create them again with their volumes. If they will not return, set mode: Off with "
                         + "skipShardsRestore: true");
-    }
-
-    private static boolean runs(PodFacts pod) {
-        return pod.running() && pod.ip().isPresent();
     }
 
     /** Returns whether only other nodes can tell what the pod is. A server that refuses the operator may be just a replica. */

@@ -86,13 +86,9 @@ final class SharedNodeIds {
     }
 
     private boolean hasMemberAsSibling(Probe probe) {
-        return probe.pod().reach().controller().isPresent()
-                && answered.stream()
-                        .filter(other -> byId.get(report(other).id()).size() == 1)
-                        .anyMatch(other -> other.pod()
-                                .reach()
-                                .controller()
-                                .equals(probe.pod().reach().controller()));
+        return answered.stream()
+                .filter(other -> byId.get(report(other).id()).size() == 1)
+                .anyMatch(other -> other.pod().hasControllerOf(probe.pod()));
     }
 
     private static NodeReport report(Probe probe) {

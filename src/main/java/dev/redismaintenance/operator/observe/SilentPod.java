@@ -58,8 +58,7 @@ final class SilentPod {
                 view.all().stream().filter(m -> m.pod().isEmpty()).toList();
         long unexplained = probes.stream()
                 .map(Probe::pod)
-                .filter(p -> p.reach().controller().equals(pod.reach().controller()))
-                .filter(p -> view.ofPod(p.name()).isEmpty())
+                .filter(p -> p.hasControllerOf(pod) && view.ofPod(p.name()).isEmpty())
                 .count();
         boolean failsOnWorker = !pod.ready() && pod.kubernetesNode().isPresent();
         return failsOnWorker && hasSiblingIn(view, pod) && homeless.size() == 1 && unexplained == 1
@@ -72,10 +71,9 @@ final class SilentPod {
     }
 
     private static boolean hasSiblingIn(ClusterView view, PodFacts pod) {
-        return pod.reach().controller().isPresent()
-                && view.all().stream()
-                        .filter(Member::reachable)
-                        .flatMap(m -> m.pod().stream())
-                        .anyMatch(p -> p.reach().controller().equals(pod.reach().controller()));
+        return view.all().stream()
+                .filter(Member::reachable)
+                .flatMap(m -> m.pod().stream())
+                .anyMatch(pod::hasControllerOf);
     }
 }

@@ -2,9 +2,9 @@ package dev.redismaintenance.operator.protection;
 
 import dev.redismaintenance.api.ConditionStatus;
 import dev.redismaintenance.api.ProtectedClusterStatus;
-import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.view.ClusterView;
+import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.ManagingOperator;
@@ -122,7 +122,7 @@ public record ClusterCheck(
                 forecasts = preview.of(
                         namespace, group.pods(), settings.webhookIn(namespace).isPresent(), answers);
                 boolean matters = Resilience.needsRepair(view)
-                        || view.all().stream().anyMatch(node -> node.role() == Role.PRIMARY && !node.voter())
+                        || view.all().stream().anyMatch(Member::emptyPrimary)
                         || forecasts.stream().anyMatch(one -> one.reason() == Reason.MovingSlots);
                 // a spare node may have another owner than the pods with slots
                 Optional<PodFacts> owned = Stream.concat(
@@ -159,8 +159,7 @@ public record ClusterCheck(
     /** Roles are temporary during a maintenance. A pod that is being recreated has no mark, but its maintenance has a snapshot. */
     private Optional<String> inMaintenance(String namespace, List<PodFacts> own, ClusterView view)
             throws KubernetesException {
-        List<PodFacts> pods = Stream.concat(own.stream(), view.all().stream().flatMap(member -> member.pod().stream()))
-                .toList();
+        List<PodFacts> pods = Stream.concat(own.stream(), view.pods()).toList();
         Set<String> names = pods.stream().map(PodFacts::name).collect(Collectors.toSet());
         Stream<String> begun = kubernetes.maintenances(namespace).stream()
                 .filter(m ->

@@ -66,8 +66,7 @@ record ProtectionStatus(Optional<ProtectedClusterStatus> before, Instant now) {
             Optional<ManagingOperator> manager) {
         /** A full copy ends by itself, however long it takes. */
         boolean isCopying() {
-            return view.all().stream()
-                    .flatMap(m -> m.report().stream())
+            return view.reports()
                     .anyMatch(r -> r.loading()
                             || r.replication().syncing()
                             || !r.replication().replicas().stream().allMatch(ReplicaLink::online));
@@ -96,7 +95,7 @@ record ProtectionStatus(Optional<ProtectedClusterStatus> before, Instant now) {
         }
 
         List<String> pods() {
-            Stream<PodFacts> members = view.all().stream().flatMap(member -> member.pod().stream());
+            Stream<PodFacts> members = view.pods();
             return Stream.concat(ownPods().stream(), members)
                     .map(PodFacts::name)
                     .distinct()
@@ -142,10 +141,7 @@ record ProtectionStatus(Optional<ProtectedClusterStatus> before, Instant now) {
     private List<String> spares(ClusterView view) {
         List<String> earlier = before.map(ProtectedClusterStatus::spares).orElse(List.of());
         return view.all().stream()
-                .filter(m -> m.role() == Role.PRIMARY
-                        && !m.voter()
-                        && m.pod().isPresent()
-                        && (m.reachable() || earlier.contains(m.name())))
+                .filter(m -> m.emptyPrimary() && m.pod().isPresent() && (m.reachable() || earlier.contains(m.name())))
                 .map(Member::name)
                 .sorted()
                 .toList();

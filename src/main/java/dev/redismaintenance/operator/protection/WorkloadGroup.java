@@ -102,10 +102,7 @@ record WorkloadGroup(Optional<StoredReport> report, List<OptedInWorkload> worklo
 
     /** Returns the names of the workloads that have a pod in the cluster. */
     static Set<String> workloadsOf(ClusterView view) {
-        return view.all().stream()
-                .flatMap(member -> member.pod().stream())
-                .map(OptedInWorkload::nameOf)
-                .collect(Collectors.toCollection(TreeSet::new));
+        return view.pods().map(OptedInWorkload::nameOf).collect(Collectors.toCollection(TreeSet::new));
     }
 
     /** Returns the name for a new report: "cache" for cache-leader and cache-follower, unless something else has that name. */

@@ -172,10 +172,7 @@ final class MaintenanceRisks {
     }
 
     private static boolean hasNoAof(Member node) {
-        return node.report()
-                .flatMap(r -> r.setting(Setting.APPEND_ONLY))
-                .filter("no"::equals)
-                .isPresent();
+        return node.setting(Setting.APPEND_ONLY).filter("no"::equals).isPresent();
     }
 
     /** A shard without replicas waits for its primary, and loses nothing that is in the AOF. A failover is faster, but can lose writes. */

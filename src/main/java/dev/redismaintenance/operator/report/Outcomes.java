@@ -56,7 +56,7 @@ public record Outcomes(List<PodFindings.Entry> entries) {
     }
 
     private static Optional<PodFindings.Entry> ended(NodeMaintenance child, NodeMaintenanceStatus status) {
-        boolean over = child.getMetadata().getDeletionTimestamp() != null
+        boolean over = child.isMarkedForDeletion()
                 && status != null
                 && ConditionList.find(status.getConditions(), ConditionType.Ready)
                         .filter(c -> c.getStatus() == ConditionStatus.True && ConditionList.tellsTheEnd(c))

@@ -18,8 +18,9 @@ public final class CascadingDeletion {
 
     /** Returns the NodeMaintenances of a namespace without the changes of the garbage collector. The given objects stay unchanged. */
     public static List<NodeMaintenance> ignoredIn(List<NodeMaintenance> all) {
-        List<NodeMaintenance> owners =
-                all.stream().filter(m -> Intent.hasNodeName(m) && isDeleted(m)).toList();
+        List<NodeMaintenance> owners = all.stream()
+                .filter(m -> Intent.hasNodeName(m) && m.isMarkedForDeletion())
+                .toList();
         return all.stream()
                 .map(m -> owners.stream()
                         .filter(owner -> Children.ownedBy(m, owner) || Children.orphanOf(m, owner))
@@ -31,7 +32,7 @@ public final class CascadingDeletion {
 
     /** Returns the change that has to precede the deletion of a pod's NodeMaintenance, if deleting it would not end it. */
     public static Optional<NodeMaintenance> turnOf(NodeMaintenance child, NodeMaintenance owner) {
-        if (!isDeleted(owner) || hasTurn(child)) {
+        if (!owner.isMarkedForDeletion() || hasTurn(child)) {
             return Optional.empty();
         }
         NodeMaintenance off = Serialization.clone(child);
@@ -53,10 +54,7 @@ public final class CascadingDeletion {
     /** A pod that began to return before its owner was deleted goes on. */
     private static boolean hasTurn(NodeMaintenance child) {
         return !child.getSpec().getMode().enters()
-                || (isDeleted(child) && ProgressReader.record(child).stage().returns());
-    }
-
-    private static boolean isDeleted(NodeMaintenance m) {
-        return m.getMetadata().getDeletionTimestamp() != null;
+                || (child.isMarkedForDeletion()
+                        && ProgressReader.record(child).stage().returns());
     }
 }

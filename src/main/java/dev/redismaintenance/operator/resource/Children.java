@@ -65,7 +65,8 @@ public final class Children {
 
     /** Of two for one pod the one that is not ending. */
     public static NodeMaintenance ofPod(String pod, List<NodeMaintenance> children) {
-        return children.stream().filter(c -> c.getSpec().getPodName().equals(pod)).min(Comparator.comparing(c -> c.getMetadata().getDeletionTimestamp() != null)).orElseThrow();
+        return children.stream().filter(c -> c.getSpec().getPodName().equals(pod)).min(Comparator.comparing(c -> c.isMarkedForDeletion()))
+                .orElseThrow();
     }
 
     public static Optional<NodeMaintenance> owner(NodeMaintenance child, List<NodeMaintenance> all) {
@@ -151,7 +152,7 @@ public final class Children {
         if (!spec.isSkipShardsRestore()) {
             spec.setSnapshotName(child.getSpec().getSnapshotName());
         }
-        if (owner.getMetadata().getDeletionTimestamp() != null) {
+        if (owner.isMarkedForDeletion()) {
             // the mode says whether the pod has its turn (CascadingDeletion)
             spec.setMode(child.getSpec().getMode());
         }

@@ -17,13 +17,12 @@ public final class Intent {
 
     /** Returns whether maintenance is requested: the mode is On, and the resource is not being deleted. */
     public static boolean wants(NodeMaintenance m) {
-        return m.getMetadata().getDeletionTimestamp() == null
-                && m.getSpec().getMode().enters();
+        return !m.isMarkedForDeletion() && m.getSpec().getMode().enters();
     }
 
     /** Returns whether only a plan is requested. A deletion is never a dry run. */
     public static boolean dryRun(NodeMaintenance m) {
-        return m.getSpec().isDryRun() && m.getMetadata().getDeletionTimestamp() == null;
+        return m.getSpec().isDryRun() && !m.isMarkedForDeletion();
     }
 
     public static boolean hasNodeName(NodeMaintenance m) {

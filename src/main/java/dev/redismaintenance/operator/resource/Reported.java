@@ -82,7 +82,7 @@ public final class Reported {
 
     /** Returns whether the present generation is Ready: in maintenance, or restored. */
     public static boolean settled(NodeMaintenance m) {
-        return answered(m) && m.getMetadata().getDeletionTimestamp() == null && is(m, ConditionType.Ready);
+        return answered(m) && !m.isMarkedForDeletion() && is(m, ConditionType.Ready);
     }
 
     /** Returns whether the condition exists and is True. */

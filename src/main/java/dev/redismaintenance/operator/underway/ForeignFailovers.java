@@ -3,7 +3,6 @@ package dev.redismaintenance.operator.underway;
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.node.NodeReport;
 import dev.redismaintenance.cluster.view.ClusterView;
-import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.gate.Ownership;
 import dev.redismaintenance.gate.Takeover;
 import dev.redismaintenance.plan.Step;
@@ -102,7 +101,7 @@ public final class ForeignFailovers {
     }
 
     private static Duration quiet(ClusterView view) {
-        Duration twice = view.all().stream().map(Member::report).flatMap(Optional::stream).map(NodeReport::nodeTimeout).flatMap(Optional::stream)
+        Duration twice = view.reports().map(NodeReport::nodeTimeout).flatMap(Optional::stream)
                 .max(Comparator.naturalOrder()).orElse(DEFAULT_TIMEOUT).multipliedBy(2);
         return twice.compareTo(LONGEST) > 0 ? LONGEST : twice;
     }

@@ -55,8 +55,7 @@ public record BudgetForecast(List<PodFacts> pods, List<DisruptionBudget> budgets
 
     /** The API server asks no budget about a pod that is pending or terminating. */
     private Stream<PodFacts> on(String worker) {
-        return pods.stream()
-                .filter(pod -> pod.kubernetesNode().equals(Optional.of(worker)) && pod.running() && !pod.terminating());
+        return pods.stream().filter(pod -> pod.isOn(worker) && pod.running() && !pod.terminating());
     }
 
     private List<PodFacts> ready(DisruptionBudget budget, String worker) {

@@ -1,7 +1,6 @@
 package dev.redismaintenance.plan.machine;
 
 import dev.redismaintenance.cluster.NodeId;
-import dev.redismaintenance.cluster.node.Setting;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.Member;
@@ -45,10 +44,7 @@ public final class PodsToReschedule {
                     .filter(m -> !here.contains(m.id()) && !released.contains(m.id()) && m.available())
                     .count();
             anyShardStays |= staying > 0;
-            int minReplicas = primary.report()
-                    .flatMap(r -> r.setting(Setting.MIN_REPLICAS_TO_WRITE))
-                    .map(Integer::parseInt)
-                    .orElse(0);
+            int minReplicas = primary.minReplicasToWrite();
             int lacking = (int) (1 + minReplicas - staying);
             List<String> replicas = shard.stream()
                     .filter(m -> here.contains(m.id()) && !m.id().equals(primary.id()) && m.available())

@@ -6,7 +6,6 @@ import dev.redismaintenance.cluster.node.NodeReport;
 import dev.redismaintenance.cluster.slots.MoveWay;
 import dev.redismaintenance.cluster.slots.Transfer;
 import dev.redismaintenance.cluster.view.ClusterView;
-import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.gate.Room;
 import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.SlotPlan;
@@ -44,11 +43,11 @@ record Estimate(long bytes, long seconds) {
     }
 
     private static Optional<MoveWay> way(ClusterView view, NodeId id) {
-        return view.member(id).flatMap(Member::report).map(NodeReport::way);
+        return view.report(id).map(NodeReport::way);
     }
 
     private static long dataset(ClusterView view, NodeId primary) {
-        return view.member(primary).flatMap(Member::report).map(NodeReport::memory).map(Memory::dataset).orElse(0L);
+        return view.report(primary).map(NodeReport::memory).map(Memory::dataset).orElse(0L);
     }
 
     private static Estimate of(long bytes, long perSecond) {

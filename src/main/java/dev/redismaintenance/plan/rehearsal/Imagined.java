@@ -120,7 +120,7 @@ final class Imagined {
     private Situation letGo(NodeId node) {
         ClusterView empty = s.view().afterReplicate(node, Optional.empty()).withReport(node, r -> r.with(0))
                 .withReport(node, r -> r.with(r.profile().withLibraries(Optional.of(Map.of()))));
-        boolean stays = s.view().member(node).flatMap(Member::report).filter(NodeReport::letsGoAsMember).isPresent();
+        boolean stays = s.view().report(node).filter(NodeReport::letsGoAsMember).isPresent();
         return s.with(Redescribed.of(s.view(), stays ? empty.settled(node) : empty.isolated(node)));
     }
 

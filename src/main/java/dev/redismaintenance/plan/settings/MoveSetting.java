@@ -4,7 +4,6 @@ import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.node.NodeReport;
 import dev.redismaintenance.cluster.node.Setting;
 import dev.redismaintenance.cluster.slots.Transfer;
-import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.gate.Room;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Decisions;
@@ -111,7 +110,7 @@ public enum MoveSetting {
 
     private boolean isToBeChanged(Situation s, NodeId server) {
         Optional<String> recorded = s.recorded().flatMap(r -> r.placement().setting(server, setting)).filter(this::holdsUp);
-        Optional<NodeReport> report = s.view().member(server).flatMap(Member::report).filter(NodeReport::sendsInJobs);
+        Optional<NodeReport> report = s.view().report(server).filter(NodeReport::sendsInJobs);
         return recorded.isPresent() && recorded.equals(report.flatMap(r -> r.setting(setting)));
     }
 }

@@ -36,7 +36,7 @@ public final class Pin {
             return Optional.of(node.name() + " " + node.noAnswer());
         }
         String name = Setting.ALLOW_REPLICA_MIGRATION;
-        boolean pinned = node.report().flatMap(r -> r.setting(name)).filter(Setting.given(name)::equals).isPresent();
+        boolean pinned = node.setting(name).filter(Setting.given(name)::equals).isPresent();
         return pinned || step(node, recorded).isPresent() ? Optional.empty()
                 : Optional.of(node.name() + " did not answer when the snapshot was taken, so its setting could not be restored later");
     }
@@ -44,7 +44,7 @@ public final class Pin {
     /** What pins it, where it is not and where what to put back later was recorded. */
     private static Optional<Step.SetSetting> step(Member node, Optional<Recorded> recorded) {
         String name = Setting.ALLOW_REPLICA_MIGRATION;
-        return node.report().flatMap(r -> r.setting(name)).filter(actual -> !actual.equals(Setting.given(name)))
+        return node.setting(name).filter(actual -> !actual.equals(Setting.given(name)))
                 .filter(actual -> recorded.flatMap(r -> r.placement().setting(node.id(), name)).isPresent())
                 .map(actual -> new Step.SetSetting(node.id(), name, Setting.given(name)));
     }

@@ -1,7 +1,6 @@
 package dev.redismaintenance.plan.slots;
 
 import dev.redismaintenance.cluster.NodeId;
-import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.SlotRanges;
 import dev.redismaintenance.cluster.node.NodeReport;
 import dev.redismaintenance.cluster.node.NodeRow;
@@ -132,7 +131,7 @@ public final class LeftOpen {
      * its shard that now owns slots of that shard. The keys that had arrived are there.
      */
     private static Optional<Member> successor(ClusterView view, Map<NodeId, Position> recorded, NodeId node) {
-        if (view.member(node).filter(m -> m.role() == Role.PRIMARY && !m.voter() && failed(view, m)).isEmpty()) {
+        if (view.member(node).filter(m -> m.emptyPrimary() && failed(view, m)).isEmpty()) {
             return Optional.empty();
         }
         return shardOf(recorded, node).flatMap(shard -> view.voters()

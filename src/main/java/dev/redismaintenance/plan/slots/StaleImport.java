@@ -1,7 +1,6 @@
 package dev.redismaintenance.plan.slots;
 
 import dev.redismaintenance.cluster.node.NodeReport;
-import dev.redismaintenance.cluster.node.NodeRow;
 import dev.redismaintenance.cluster.slots.MoveWay;
 import dev.redismaintenance.cluster.slots.SlotJob;
 import dev.redismaintenance.plan.Decision;
@@ -22,8 +21,8 @@ public final class StaleImport {
         if (s.slots().moving()) {
             return Optional.empty();
         }
-        return s.view().all().stream()
-                .flatMap(member -> member.report().stream())
+        return s.view()
+                .reports()
                 .flatMap(StaleImport::staleTasks)
                 .filter(task -> task.slots().minus(s.ours()).isEmpty())
                 .findFirst()
