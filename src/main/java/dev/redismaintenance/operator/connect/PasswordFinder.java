@@ -11,11 +11,7 @@ public final class PasswordFinder {
     private final AcceptedCredentials<Login> accepted;
     private final AcceptedCredentials<ConnectionSettings.Tls> acceptedTls;
 
-    public PasswordFinder(Kubernetes kubernetes) {
-        this(kubernetes, System::nanoTime);
-    }
-
-    PasswordFinder(Kubernetes kubernetes, LongSupplier nanoTime) {
+    public PasswordFinder(Kubernetes kubernetes, LongSupplier nanoTime) {
         this.kubernetes = kubernetes;
         this.nanoTime = nanoTime;
         this.accepted = new AcceptedCredentials<>(nanoTime);

@@ -37,25 +37,14 @@ import org.slf4j.LoggerFactory;
 /**
  * Confirms a release at the moment of a request, so that the operator's label alone lets no pod go. Any operator process can do this, with
  * or without the Lease. It asks the servers of the pod's shard, and reads their pods.
+ *
+ * @param surveys each has an empty memory, because its partial view must not count as an observation of the cluster
  */
-public final class ReleaseCheck {
+public record ReleaseCheck(Kubernetes kubernetes, Supplier<ReleaseSurvey> surveys, Executor questions, Clock clock) {
 
     private static final Logger LOG = LoggerFactory.getLogger(ReleaseCheck.class);
 
     private static final String SLOW_SERVERS = ". If its servers are only slow, raise the webhook's timeoutSeconds";
-
-    private final Kubernetes kubernetes;
-    private final Supplier<ReleaseSurvey> surveys;
-    private final Executor questions;
-    private final Clock clock;
-
-    /** @param surveys each has an empty memory, because its partial view must not count as an observation of the cluster */
-    ReleaseCheck(Kubernetes kubernetes, Supplier<ReleaseSurvey> surveys, Executor questions, Clock clock) {
-        this.kubernetes = kubernetes;
-        this.surveys = surveys;
-        this.questions = questions;
-        this.clock = clock;
-    }
 
     /** Returns why the released pod has to stay, as a clause after "because". It waits for no server beyond the deadline. */
     public Optional<String> objection(String namespace, PodFacts pod, LeaveRequest.Kind kind, Instant deadline)

@@ -47,7 +47,6 @@ public final class ClusterDiscovery {
     private final Kubernetes kubernetes;
     private final Servers servers;
     private final Executor executor;
-    private final Connections connections;
     private final PasswordFinder passwordFinder;
 
     /** Where a search begins. */
@@ -82,8 +81,7 @@ public final class ClusterDiscovery {
         this.kubernetes = kubernetes;
         this.servers = servers;
         this.executor = executor;
-        this.connections = new Connections(kubernetes);
-        this.passwordFinder = new PasswordFinder(kubernetes);
+        this.passwordFinder = new PasswordFinder(kubernetes, System::nanoTime);
     }
 
     Found find(String namespace, Optional<ConnectionSpec> requested, PodQuery first, Start start, ServerAnswers answers)
@@ -158,7 +156,7 @@ public final class ClusterDiscovery {
             throws KubernetesException {
         try {
             ConnectionChoice chosen = ConnectionChoice.of(kubernetes, namespace, requested, pods);
-            return new Settings(chosen, connections.read(namespace, chosen), Optional.empty());
+            return new Settings(chosen, new Connections(kubernetes).read(namespace, chosen), Optional.empty());
         } catch (InvalidConnection e) {
             Trouble invalid = new Trouble(Reason.ConnectionSettingsInvalid, e.getMessage());
             return new Settings(ConnectionChoice.defaults(), ConnectionSettings.PLAIN, Optional.of(invalid));
