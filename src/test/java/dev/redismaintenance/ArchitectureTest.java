@@ -85,7 +85,7 @@ class ArchitectureTest {
                     "plan.rehearsal", "plan.machine", "server", "operator.resource", "operator.underway", "operator.memory",
                     "operator.observe", "operator.report", "operator.idle", "plan.client", "threads"),
             entry("operator.drains", "api", "cluster..", "kubernetes", "kubernetes.client", "plan", "plan.machine", "operator.resource",
-                    "operator.underway", "operator.memory", "operator.report", "snapshot", "threads"),
+                    "operator.underway", "operator.memory", "operator.observe", "operator.report", "snapshot", "threads"),
             entry("operator.protection", "api", "cluster..", "kubernetes", "metrics", "plan", "plan.machine", "plan.replica",
                     "operator.resource",
                     "operator.memory", "operator.observe", "operator.report", "operator.loop", "operator.drains"),
@@ -158,7 +158,8 @@ class ArchitectureTest {
     @Test
     void the_deciders_of_the_loop_make_no_call_and_change_no_memory() {
         noClasses().that(simpleName("ClusterPlanner").or(simpleName("PodDecider")).or(simpleName("PodRelease")).or(simpleName("Effect"))
-                        .or(simpleName("NextProgress")).or(simpleName("GiveUpPolicy")).or(simpleName("Supported")))
+                        .or(simpleName("NextProgress")).or(simpleName("GiveUpPolicy")).or(simpleName("Supported"))
+                        .or(simpleName("RequestOrder")))
                 .should().dependOnClassesThat(resideInAnyPackage(room("operator.memory"), room("operator.underway"), room("server"))
                         .or(simpleName("Kubernetes")).or(simpleName("Observer")).or(simpleName("Reconciliation")))
                 .check(CLASSES);

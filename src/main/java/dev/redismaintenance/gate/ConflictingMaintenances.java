@@ -15,9 +15,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds the maintenances of a cluster that a step has to wait for. It waits only for one that goes first and that it conflicts with.
- *
- * <p>A maintenance that has begun goes before one that has not. Among equals the older one goes first, so one always waits for nobody.
+ * Finds the maintenances of a cluster that a step has to wait for. It waits only for one that it conflicts with, and that
+ * {@code RequestOrder} has put first.
  *
  * <p>Two maintenances conflict if they change the same shard, or if one of them moves slots. Those of different workers also conflict if a
  * shard or the majority would not survive with all these workers gone. Failovers need no rule here: one that is pending holds back every
@@ -27,13 +26,9 @@ final class ConflictingMaintenances {
     private final Question question;
     private final ClusterView view;
 
-    /** Another pod of the same worker's maintenance has begun in this cluster. */
-    private final boolean started;
-
     private ConflictingMaintenances(Question question) {
         this.question = question;
         this.view = question.now();
-        this.started = question.others().peers().stream().anyMatch(p -> p.is(Peer.Is.SIBLING) && p.begun());
     }
 
     /** Returns the message of the wait, or empty if the step may be taken. */
@@ -42,8 +37,13 @@ final class ConflictingMaintenances {
     }
 
     private Optional<String> find() {
-        List<Peer> first =
-                question.others().peers().stream().filter(this::goesFirst).toList();
+        List<Peer> peers = question.others().peers();
+        Peer.Is beforeStart = peers.stream().anyMatch(p -> p.is(Peer.Is.SIBLING) && p.begun())
+                ? Peer.Is.BEFORE_POD
+                : Peer.Is.BEFORE_WORKER;
+        List<Peer> first = peers.stream()
+                .filter(p -> p.is(question.begun() ? Peer.Is.BEFORE_STEP : beforeStart))
+                .toList();
         if (first.isEmpty()) {
             return Optional.empty();
         }
@@ -56,22 +56,6 @@ final class ConflictingMaintenances {
                     .toList();
             return busy.isEmpty() ? Optional.empty() : Optional.of(waitingFor(busy));
         });
-    }
-
-    private boolean goesFirst(Peer peer) {
-        boolean begun = question.begun();
-        if (!begun && peer.is(Peer.Is.HAS_TURN) && (!started || peer.earlier())) {
-            return true;
-        }
-        if (peer.settled()) {
-            return false;
-        }
-        if (peer.begun()) {
-            return !begun || peer.earlier();
-        }
-        // a worker that has started finishes first, or two half-drained workers would wait for each other
-        boolean equals = peer.is(Peer.Is.SIBLING) || peer.is(Peer.Is.STARTED) == started;
-        return !begun && peer.wants() && (equals ? peer.earlier() : !started);
     }
 
     /** A peer whose node is unknown may be in any shard. */

@@ -20,7 +20,7 @@ public record Peer(String name, String podName, Optional<NodeId> node, Optional<
     public enum Is {
         /** It asks for maintenance (mode On, not being deleted). */
         WANTING,
-        /** It was created before the one that is being decided. */
+        /** Of two requests that are equally far, it goes first. */
         EARLIER,
         /** Its snapshot is there or its node carries the mark: it has changed something and not yet undone it all. */
         BEGUN,
@@ -32,13 +32,15 @@ public record Peer(String name, String podName, Optional<NodeId> node, Optional<
         RELEASED,
         /** It belongs to the same maintenance of a worker as the one that is being decided. */
         SIBLING,
-        /** It has begun, or another pod of its worker's maintenance has begun in this cluster. */
-        STARTED,
+        /** It goes first, until a pod of the own worker has begun in this cluster. */
+        BEFORE_WORKER,
+        /** It goes first, until the own pod has begun. */
+        BEFORE_POD,
+        /** It goes first at every step. */
+        BEFORE_STEP,
         /** Its pod leaves alone, and its worker stays in service. */
         ALONE,
-        /** Both are automatic, and it has begun. It keeps its turn while it is settled, because its pod will soon serve again. */
-        HAS_TURN,
-        /** It can disturb any step: it has moved slots, it began in the same shard, or the other one is an update. */
+        /** It can disturb any step: it has moved slots, it began in the same shard, or an update or an announced drain waits for it. */
         EXCLUSIVE,
         /** It takes the steps into maintenance, and waits for nothing that takes long. */
         ENTERING,

@@ -1,6 +1,7 @@
 package dev.redismaintenance.gate;
 
 import dev.redismaintenance.memory.Topology;
+import dev.redismaintenance.operator.observe.RequestOrder;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -15,7 +16,7 @@ class ConflictingMaintenancesTest {
                 pod,
                 Optional.of(asking.cluster().id(pod)),
                 Optional.empty(),
-                Set.of(Peer.Is.WANTING, Peer.Is.EARLIER, Peer.Is.BEGUN));
+                RequestOrder.withPrecedence(Set.of(Peer.Is.WANTING, Peer.Is.EARLIER, Peer.Is.BEGUN), false, true));
     }
 
     private Verdict answer(Topology topology, String own, String other) {

@@ -7,6 +7,7 @@ import dev.redismaintenance.cluster.SlotRanges;
 import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.Rollout;
 import dev.redismaintenance.memory.Topology;
+import dev.redismaintenance.operator.observe.RequestOrder;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,9 +24,8 @@ class NoOtherOperationTest {
     private final Asking asking = Asking.of(Topology.of(1, 0, 0));
 
     private static Peer peer(boolean wants, boolean earlier, boolean begun, boolean settled) {
-        return new Peer("other", "cache-1", Optional.empty(), Optional.empty(), Peer.Is.of(Map.of(Peer.Is.WANTING, wants, Peer.Is.EARLIER,
-                earlier,
-                Peer.Is.BEGUN, begun, Peer.Is.SETTLED, settled)));
+        return new Peer("other", "cache-1", Optional.empty(), Optional.empty(), RequestOrder.withPrecedence(Peer.Is.of(Map.of(
+                Peer.Is.WANTING, wants, Peer.Is.EARLIER, earlier, Peer.Is.BEGUN, begun, Peer.Is.SETTLED, settled)), false, false));
     }
 
     @Test

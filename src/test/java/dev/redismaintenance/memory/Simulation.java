@@ -19,6 +19,7 @@ import dev.redismaintenance.gate.OtherOperations;
 import dev.redismaintenance.gate.Overrides;
 import dev.redismaintenance.gate.Peer;
 import dev.redismaintenance.gate.Room;
+import dev.redismaintenance.operator.observe.RequestOrder;
 import dev.redismaintenance.plan.Admission;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Permissions;
@@ -334,10 +335,10 @@ public final class Simulation {
                 .map(s -> s.placement().own()).flatMap(Position::kubernetesNode) : Optional.empty();
         // as in PodRecords, a request does not join the snapshot of a pod that is restored
         boolean awaitsAdmission = samePod && !asking.wants() && !begun;
-        return new Peer(other.name(), other.pod(), node(other.pod(), own), machine, Peer.Is.of(Map.of(
+        return new Peer(other.name(), other.pod(), node(other.pod(), own), machine, RequestOrder.withPrecedence(Peer.Is.of(Map.of(
                 Peer.Is.WANTING, other.wants() && !awaitsAdmission,
                 Peer.Is.EARLIER, other.earlierThan(asking), Peer.Is.BEGUN, !samePod && begun, Peer.Is.SETTLED, samePod || other.settled(),
-                Peer.Is.RELEASED, released(other))));
+                Peer.Is.RELEASED, released(other))), false, false));
     }
 
     private void take(Step step, Maintenance maintenance) throws ServerException {

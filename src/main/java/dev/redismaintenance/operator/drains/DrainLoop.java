@@ -17,6 +17,7 @@ import dev.redismaintenance.operator.resource.Automatic;
 import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.operator.resource.ProgressReader;
 import dev.redismaintenance.operator.underway.NamespaceLease;
+import dev.redismaintenance.plan.DrainActivity.Signal;
 import dev.redismaintenance.plan.DrainTarget;
 import dev.redismaintenance.plan.machine.DrainAction;
 import dev.redismaintenance.plan.machine.DrainPlanner;
@@ -38,8 +39,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks the automatic drains of a namespace: it observes, asks {@link DrainPlanner}, and acts under the Lease. It creates and deletes
- * ordinary NodeMaintenances for a worker or a pod, which do the rest. It asks no server.
+ * Checks the automatic drains of a namespace: it observes, asks {@link DrainPlanner} and {@code RequestOrder}, and acts under the Lease.
+ * It creates and deletes ordinary NodeMaintenances for a worker or a pod, which do the rest. It asks no server.
  */
 public final class DrainLoop {
     private static final Logger LOG = LoggerFactory.getLogger(DrainLoop.class);
@@ -242,10 +243,7 @@ public final class DrainLoop {
                 all.stream().filter(RunningDrains::takesTurns).toList();
         Set<String> declined = declined(machines, namespace);
         if (automatic.isEmpty() && removals.isEmpty() && declined.isEmpty() && !asking.requested()) {
-            known.drains().explain(Map.of());
-            known.drains().heldSince().clear();
-            known.drains().setLeaving(Set.of());
-            known.drains().keep(Set.of());
+            known.drains().rest();
             return List.of();
         }
         List<PodFacts> pods = kubernetes.pods(namespace, asking.query());
@@ -282,17 +280,13 @@ public final class DrainLoop {
         for (Machine m : machines) {
             signals.why(m, namespace).ifPresent(reason -> reasons.put(m, reason));
         }
-        known.drains()
-                .setLeaving(reasons.keySet().stream()
-                        .map(m -> new DrainTarget.Worker(m.name()))
-                        .collect(Collectors.toSet()));
         List<NodeMaintenance> all = kubernetes.maintenances(namespace);
         // one of a single pod is left from a time with the webhook, and ends at once
         List<NodeMaintenance> automatic =
                 all.stream().filter(RunningDrains::takesTurns).toList();
         Set<String> declined = declined(machines, namespace);
         if (automatic.isEmpty() && reasons.isEmpty() && declined.isEmpty()) {
-            known.drains().keep(Set.of());
+            known.drains().rest();
             return List.of();
         }
         List<PodFacts> pods = kubernetes.pods(namespace, asking.query());
@@ -303,9 +297,11 @@ public final class DrainLoop {
                 .map(m -> m.getSpec().getNodeName())
                 .collect(Collectors.toSet());
         Map<DrainTarget, Instant> lastTurn = known.drains().lastTurn();
-        automatic.forEach(m -> lastTurn.put(RunningDrains.target(m), clock.instant()));
         RunningDrains observed = running(known, asking, all, pods);
-        observed.remember();
+        observed.publish(
+                reasons.keySet().stream()
+                        .collect(Collectors.toMap(m -> new DrainTarget.Worker(m.name()), m -> Signal.REQUEST)),
+                automatic);
         List<DrainPlanner.Leaving> leaving = new ArrayList<>();
         reasons.forEach((m, reason) -> {
             if (on(m.name(), optedIn)
@@ -316,12 +312,10 @@ public final class DrainLoop {
             leaving.add(new DrainPlanner.Leaving(
                     target,
                     reason,
-                    DrainPlanner.Signal.REQUEST,
                     m.removal().isPresent(),
                     signals.since(m),
                     on(m.name(), optedIn).findAny().isPresent() && !manual.contains(m.name()),
                     Optional.ofNullable(lastTurn.get(target)).map(this::since).orElse(DrainPlanner.NEVER),
-                    observed.clustersOf(target),
                     m.deadline()));
         });
         List<DrainPlanner.Running> running = automatic.stream()
@@ -331,7 +325,7 @@ public final class DrainLoop {
                                 ? DrainPlanner.schedulable(m.getSpec().getNodeName())
                                 : "the webhook is off"))
                 .toList();
-        return DrainPlanner.next(leaving, running, declined, settings.cordonFor());
+        return observed.withThoseGivingWay(DrainPlanner.next(leaving, running, declined, settings.cordonFor()));
     }
 
     private RunningDrains running(NamespaceMemory known, Asking asking, List<NodeMaintenance> all, List<PodFacts> pods)

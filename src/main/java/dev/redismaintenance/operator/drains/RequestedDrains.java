@@ -11,6 +11,8 @@ import dev.redismaintenance.operator.resource.Children;
 import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.operator.resource.ProgressReader;
 import dev.redismaintenance.plan.ClusterId;
+import dev.redismaintenance.plan.DrainActivity.Pods;
+import dev.redismaintenance.plan.DrainActivity.Signal;
 import dev.redismaintenance.plan.DrainTarget;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Stage;
@@ -20,7 +22,6 @@ import dev.redismaintenance.plan.machine.LeaveRequests;
 import dev.redismaintenance.plan.machine.LeaveRequests.Asked;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -28,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Turns the requests that the webhook has recorded in one namespace into the input of {@link DrainPlanner}. */
@@ -67,33 +69,30 @@ final class RequestedDrains {
     }
 
     List<DrainAction> next(Set<String> declined) {
-        remember();
+        noteRequests();
         Set<DrainTarget> targets = new LinkedHashSet<>();
         removals.keySet().forEach(worker -> targets.add(new DrainTarget.Worker(worker)));
         asked.forEach(one -> targets.add(one.target()));
         automatic.stream().filter(this::continues).forEach(m -> targets.add(RunningDrains.target(m)));
-        known.setLeaving(targets);
+        List<NodeMaintenance> current =
+                automatic.stream().filter(this::isCurrent).toList();
+        running.publish(targets.stream().collect(Collectors.toMap(target -> target, this::signal)), current);
         // a declined worker has to stay in the list until its cordon ends
         declined.stream()
                 .filter(requests.leaving()::contains)
                 .forEach(worker -> targets.add(new DrainTarget.Worker(worker)));
-        List<DrainPlanner.Running> current = automatic.stream()
-                .filter(this::isCurrent)
-                .map(m -> running.of(m, lapsed(m)))
-                .toList();
-        List<DrainAction> actions = new ArrayList<>(
-                DrainPlanner.next(targets.stream().map(this::leaving).toList(), current, declined, Duration.ZERO));
+        List<DrainAction> actions = running.withThoseGivingWay(DrainPlanner.next(
+                targets.stream().map(this::leaving).toList(),
+                current.stream().map(m -> running.of(m, lapsed(m))).toList(),
+                declined,
+                Duration.ZERO));
         requests.lapsed().stream()
                 .filter(pod -> paused.stream().noneMatch(m -> PausedDrains.isHeldOn(pod, m)))
                 .forEach(pod -> actions.add(new DrainAction.Withdraw(pod.name())));
         return actions;
     }
 
-    private void remember() {
-        running.remember();
-        automatic.stream()
-                .filter(this::isCurrent)
-                .forEach(m -> known.lastTurn().put(RunningDrains.target(m), requests.now()));
+    private void noteRequests() {
         for (NodeMaintenance m : automatic) {
             Optional<Instant> latest =
                     askedOf(RunningDrains.target(m)).map(Asked::at).max(Comparator.naturalOrder());
@@ -108,7 +107,7 @@ final class RequestedDrains {
 
     /** Returns whether a maintenance continues without a request. The request of a pod ends with that pod. */
     private boolean continues(NodeMaintenance m) {
-        boolean left = running.where(m) != DrainPlanner.Pods.HERE;
+        boolean left = running.where(m) != Pods.HERE;
         if (!Intent.hasNodeName(m)) {
             boolean stops = requests.pods().stream()
                     .anyMatch(
@@ -136,7 +135,7 @@ final class RequestedDrains {
      */
     private boolean isCurrent(NodeMaintenance m) {
         Stage stage = ProgressReader.of(m);
-        boolean replaced = running.where(m) != DrainPlanner.Pods.HERE
+        boolean replaced = running.where(m) != Pods.HERE
                 && askedOf(RunningDrains.target(m)).findAny().isPresent();
         boolean givesWay = Automatic.ofSinglePod(m)
                 ? stage.returns() && (replaced || stage.settled())
@@ -175,23 +174,20 @@ final class RequestedDrains {
         return new DrainPlanner.Leaving(
                 target,
                 removal.or(() -> waiting.map(RequestedDrains::why)).orElse(""),
-                askedOf(target).findFirst().map(RequestedDrains::signal).orElseGet(() -> withoutRequest(target)),
                 removal.isPresent() || worker.isEmpty(),
                 Duration.ZERO,
                 (waiting.isPresent() || occupied) && !manual,
                 lastTurn.map(then -> Duration.between(then, requests.now())).orElse(DrainPlanner.NEVER),
-                running.clustersOf(target),
                 worker.filter(deadlines::contains).isPresent());
     }
 
-    private DrainPlanner.Signal withoutRequest(DrainTarget target) {
+    private Signal signal(DrainTarget target) {
         boolean pauses = !requests.leaving().contains(target.name())
                 && paused.stream().anyMatch(m -> RunningDrains.target(m).equals(target) && !running.copiesData(m));
-        return pauses ? DrainPlanner.Signal.PAUSE : DrainPlanner.Signal.ANNOUNCEMENT;
-    }
-
-    private static DrainPlanner.Signal signal(Asked one) {
-        return one.kind() == LeaveRequest.Kind.Eviction ? DrainPlanner.Signal.EVICTION : DrainPlanner.Signal.REQUEST;
+        return askedOf(target)
+                .findFirst()
+                .map(one -> one.kind() == LeaveRequest.Kind.Eviction ? Signal.EVICTION : Signal.REQUEST)
+                .orElse(pauses ? Signal.PAUSE : Signal.ANNOUNCEMENT);
     }
 
     private static String why(Asked one) {

@@ -6,20 +6,31 @@ import dev.redismaintenance.cluster.view.Placement;
 import dev.redismaintenance.operator.memory.ClusterMemory;
 import dev.redismaintenance.operator.memory.DrainMemory;
 import dev.redismaintenance.operator.memory.NamespaceMemory;
+import dev.redismaintenance.operator.observe.PodRecords;
+import dev.redismaintenance.operator.observe.RequestOrder;
 import dev.redismaintenance.operator.resource.Automatic;
 import dev.redismaintenance.operator.resource.Children;
 import dev.redismaintenance.operator.resource.Intent;
+import dev.redismaintenance.operator.resource.MaintenanceRequest;
 import dev.redismaintenance.operator.resource.ProgressReader;
 import dev.redismaintenance.plan.ClusterId;
+import dev.redismaintenance.plan.DrainActivity;
+import dev.redismaintenance.plan.DrainActivity.Demand;
+import dev.redismaintenance.plan.DrainActivity.Pods;
+import dev.redismaintenance.plan.DrainActivity.Signal;
+import dev.redismaintenance.plan.DrainActivity.Whereabouts;
 import dev.redismaintenance.plan.DrainTarget;
-import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Scope;
 import dev.redismaintenance.plan.Stage;
+import dev.redismaintenance.plan.machine.DrainAction;
 import dev.redismaintenance.plan.machine.DrainPlanner;
 import dev.redismaintenance.snapshot.Snapshot;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -55,48 +66,70 @@ record RunningDrains(
         return namespace.drains();
     }
 
-    /** Notes since when pods are away, and tells the maintenances of the namespace which pods they need not wait for any more. */
-    void remember() {
+    /** Tells the passes of the namespace what is asked for, and where the pods are. */
+    void publish(Map<DrainTarget, Signal> signals, List<NodeMaintenance> current) {
         List<NodeMaintenance> automatic = all.stream().filter(Automatic::is).toList();
-        Set<String> uids = automatic.stream().map(RunningDrains::uid).collect(Collectors.toSet());
-        known().keep(uids);
-        known().setWithoutTurn(automatic.stream()
-                .filter(m -> !Intent.hasNodeName(m) && Intent.wants(m))
-                .filter(m -> (!where(m).areAwaited(away(m))
-                                && Intent.wants(Children.owner(m, all).orElse(m)))
-                        || failsElsewhere(m))
-                .map(RunningDrains::uid)
-                .collect(Collectors.toSet()));
+        known().keep(automatic.stream().map(RunningDrains::uid).collect(Collectors.toSet()));
+        Map<String, Whereabouts> whereabouts = automatic.stream()
+                .filter(m -> !Intent.hasNodeName(m))
+                .collect(Collectors.toMap(
+                        RunningDrains::uid, m -> new Whereabouts(where(m), away(m), failsElsewhere(m))));
+        Map<DrainTarget, Demand> demands = new HashMap<>();
+        signals.forEach((target, signal) -> demands.put(target, new Demand(signal, Duration.ZERO, Duration.ZERO, 0)));
+        for (NodeMaintenance m : current) {
+            known().lastTurn().put(target(m), now);
+            // one pod that has left is progress, even if others remain
+            if (ofPods(m).stream().anyMatch(own -> where(own) != Pods.HERE)) {
+                known().fruitlessTurns().remove(target(m));
+            }
+            Duration silence = since(known().lastRequest().getOrDefault(uid(m), now));
+            int fruitless = known().fruitlessTurns().getOrDefault(target(m), 0);
+            demands.computeIfPresent(
+                    target(m), (target, demand) -> new Demand(demand.signal(), quiet(m), silence, fruitless));
+        }
+        known().setActivity(new DrainActivity(demands, whereabouts));
+    }
+
+    /** Adds the ends that the order of each cluster demands. A maintenance that ends anyway need not give way. */
+    List<DrainAction> withThoseGivingWay(List<DrainAction> planned) {
+        List<MaintenanceRequest> requests = MaintenanceRequest.of(all);
+        Map<String, PodFacts> byName = pods.stream().collect(Collectors.toMap(PodFacts::name, pod -> pod));
+        PodRecords records = new PodRecords(requests, snapshots, byName);
+        Map<ClusterMemory, List<MaintenanceRequest>> byCluster = new LinkedHashMap<>();
+        requests.stream()
+                .flatMap(m -> m.isOfWorker() ? m.pending(requests).stream() : Stream.of(m))
+                .forEach(m -> namespace
+                        .clusterOf(m)
+                        .ifPresent(c -> byCluster
+                                .computeIfAbsent(c, any -> new ArrayList<>())
+                                .add(m)));
+        Set<String> ending = planned.stream()
+                .flatMap(action -> ended(action).stream())
+                .collect(Collectors.toCollection(HashSet::new));
+        List<DrainAction> actions = new ArrayList<>(planned);
+        for (List<MaintenanceRequest> cluster : byCluster.values()) {
+            new RequestOrder(cluster, records, byName, known().activity())
+                    .givingWay().stream()
+                            .filter(end -> ending.add(end.maintenance()))
+                            .forEach(actions::add);
+        }
+        return actions;
     }
 
     DrainPlanner.Running of(NodeMaintenance m, String lapsed) {
-        DrainPlanner.Pods where = where(m);
-        List<DrainPlanner.PodTurn> turns = turns(m);
-        // one pod that has left is progress, even if others remain
-        if (where != DrainPlanner.Pods.HERE
-                || turns.stream().anyMatch(turn -> turn.where() != DrainPlanner.Pods.HERE)) {
-            known().fruitlessTurns().remove(target(m));
-        }
+        List<String> removed = ofPods(m).stream()
+                .filter(own -> where(own) == Pods.SCALED_AWAY)
+                .map(own -> own.getMetadata().getName())
+                .toList();
         return new DrainPlanner.Running(
-                m.getMetadata().getName(),
-                target(m),
-                quiet(m),
-                since(known().lastRequest().getOrDefault(uid(m), now)),
-                where,
-                away(m),
-                m.getMetadata().getDeletionTimestamp() != null,
-                known().fruitlessTurns().getOrDefault(target(m), 0),
-                lapsed,
-                turns,
-                awaitingReplica(m));
+                m.getMetadata().getName(), target(m), where(m), away(m), m.isMarkedForDeletion(), lapsed, removed);
     }
 
-    private Set<ClusterId> awaitingReplica(NodeMaintenance besides) {
-        return all.stream()
-                .filter(m -> ProgressReader.holds(m) && ProgressReader.stalledBy(m, Reason.ReplicaAway))
-                .filter(m -> !uid(m).equals(uid(besides)) && !Children.ownedBy(m, besides))
-                .flatMap(m -> clustersOf(target(m)).stream())
-                .collect(Collectors.toSet());
+    private static Optional<String> ended(DrainAction action) {
+        if (action instanceof DrainAction.EndWithoutRestore end) {
+            return Optional.of(end.maintenance());
+        }
+        return action instanceof DrainAction.End end ? Optional.of(end.maintenance()) : Optional.empty();
     }
 
     /** Returns the known clusters of the pods of a worker, or of one pod. */
@@ -114,49 +147,17 @@ record RunningDrains(
                         : pod.kubernetesNode().equals(Optional.of(target.name())));
     }
 
-    private List<DrainPlanner.PodTurn> turns(NodeMaintenance m) {
-        List<DrainPlanner.PodTurn> turns = new ArrayList<>();
-        for (NodeMaintenance own : ofPods(m)) {
-            DrainPlanner.Pods where = where(own);
-            boolean waits =
-                    where == DrainPlanner.Pods.HERE && ProgressReader.of(own).held();
-            boolean begun = Intent.wants(own) && ProgressReader.hasBegun(own);
-            namespace
-                    .clusterOf(own)
-                    .ifPresent(c -> turns.add(new DrainPlanner.PodTurn(
-                            own.getMetadata().getName(), c.id(), waits, begun, where, isOrdinary(own))));
-        }
-        pending(m)
-                .flatMap(pod -> namespace.clusters().ofPod(pod).stream())
-                .forEach(c -> turns.add(new DrainPlanner.PodTurn(
-                        m.getMetadata().getName(),
-                        c.id(),
-                        ProgressReader.of(m).held(),
-                        false,
-                        DrainPlanner.Pods.HERE,
-                        false)));
-        return turns;
-    }
-
-    private boolean isOrdinary(NodeMaintenance own) {
-        return !copiesData(own)
-                && podOf(own)
-                        .filter(pod -> pod.name().equals(own.getSpec().getPodName()))
-                        .isPresent();
-    }
-
     /** Returns whether all that is left of a worker's maintenance is the way home of its pods, and roles that wait for other pods. */
     boolean onlyRemembersHomes(NodeMaintenance m) {
         return !ofPods(m).isEmpty()
                 && ofPods(m).stream()
-                        .allMatch(own ->
-                                where(own) != DrainPlanner.Pods.HERE || ProgressReader.of(own) == Stage.POSTPONED);
+                        .allMatch(own -> where(own) != Pods.HERE || ProgressReader.of(own) == Stage.POSTPONED);
     }
 
     /** Returns whether a pod will not return, so that its maintenance has to be ended. */
     boolean hasLostPod(NodeMaintenance m) {
-        return Set.of(DrainPlanner.Pods.SCALED_AWAY, DrainPlanner.Pods.DELETED).contains(where(m))
-                || ofPods(m).stream().anyMatch(own -> where(own) == DrainPlanner.Pods.SCALED_AWAY);
+        return Set.of(Pods.SCALED_AWAY, Pods.DELETED).contains(where(m))
+                || ofPods(m).stream().anyMatch(own -> where(own) == Pods.SCALED_AWAY);
     }
 
     private List<NodeMaintenance> ofPods(NodeMaintenance m) {
@@ -170,15 +171,15 @@ record RunningDrains(
                         .noneMatch(own -> own.getSpec().getPodName().equals(pod)));
     }
 
-    DrainPlanner.Pods where(NodeMaintenance m) {
-        DrainPlanner.Pods where = Automatic.ofSinglePod(m) ? whereOne(m) : whereAll(m);
-        if (where != DrainPlanner.Pods.UNPLACED) {
+    Pods where(NodeMaintenance m) {
+        Pods where = Automatic.ofSinglePod(m) ? whereOne(m) : whereAll(m);
+        if (where != Pods.UNPLACED) {
             return where;
         }
         if (awaitsOnly(m, scaledAway)) {
-            return DrainPlanner.Pods.SCALED_AWAY;
+            return Pods.SCALED_AWAY;
         }
-        return awaitsOnly(m, lacksStatefulSet.and(this::hadNoOtherOwner)) ? DrainPlanner.Pods.DELETED : where;
+        return awaitsOnly(m, lacksStatefulSet.and(this::hadNoOtherOwner)) ? Pods.DELETED : where;
     }
 
     /** A snapshot names the controller of its pod, unless that is a StatefulSet. */
@@ -217,12 +218,12 @@ record RunningDrains(
     }
 
     /** A successor that does not become ready holds up nobody for long: the safety checks of the next maintenance count it as down. */
-    private DrainPlanner.Pods whereOne(NodeMaintenance m) {
+    private Pods whereOne(NodeMaintenance m) {
         Optional<PodFacts> pod = podOf(m);
         if (pod.isPresent() && pod.map(PodFacts::uid).equals(Automatic.podUid(m))) {
-            return DrainPlanner.Pods.HERE;
+            return Pods.HERE;
         }
-        return pod.filter(this::arrived).isPresent() ? DrainPlanner.Pods.ELSEWHERE : DrainPlanner.Pods.UNPLACED;
+        return pod.filter(this::arrived).isPresent() ? Pods.ELSEWHERE : Pods.UNPLACED;
     }
 
     private Optional<PodFacts> podOf(NodeMaintenance m) {
@@ -230,7 +231,7 @@ record RunningDrains(
     }
 
     /** @param m the maintenance of a worker, or of one of its pods */
-    private DrainPlanner.Pods whereAll(NodeMaintenance m) {
+    private Pods whereAll(NodeMaintenance m) {
         List<Optional<PodFacts>> found = Stream.concat(
                         ofPods(m).stream().map(this::podOf), pending(m).map(pod -> Children.podOf(null, pod, pods)))
                 .toList();
@@ -239,14 +240,12 @@ record RunningDrains(
         List<Optional<String>> workers =
                 found.stream().map(pod -> pod.flatMap(PodFacts::kubernetesNode)).toList();
         if (found.isEmpty() || machine.isEmpty() || workers.contains(machine)) {
-            return DrainPlanner.Pods.HERE;
+            return Pods.HERE;
         }
         if (workers.contains(Optional.<String>empty())) {
-            return DrainPlanner.Pods.UNPLACED;
+            return Pods.UNPLACED;
         }
-        return found.stream().flatMap(Optional::stream).allMatch(this::arrived)
-                ? DrainPlanner.Pods.ELSEWHERE
-                : DrainPlanner.Pods.ARRIVING;
+        return found.stream().flatMap(Optional::stream).allMatch(this::arrived) ? Pods.ELSEWHERE : Pods.ARRIVING;
     }
 
     /** A pod that was down when its maintenance began may never be ready on another worker. */
@@ -257,20 +256,20 @@ record RunningDrains(
 
     /** No wait makes such a pod a copy again: it was down before, or its status says that it does not start. */
     private boolean failsElsewhere(NodeMaintenance m) {
-        return where(m) != DrainPlanner.Pods.HERE
+        return where(m) != Pods.HERE
                 && podOf(m).filter(pod -> !pod.ready() && pod.kubernetesNode().isPresent())
                         .filter(pod -> arrived(pod) || pod.reach().standstill().isPresent())
                         .isPresent();
     }
 
     private Duration away(NodeMaintenance m) {
-        return lasts(known().awaySince(), m, where(m) != DrainPlanner.Pods.HERE);
+        return lasts(known().awaySince(), m, where(m) != Pods.HERE);
     }
 
     /** A pod that has to move first is at work until its eviction, unless that has stalled. */
     private Duration quiet(NodeMaintenance m) {
         boolean rests = ofPods(m).stream()
-                .allMatch(own -> where(own) != DrainPlanner.Pods.HERE
+                .allMatch(own -> where(own) != Pods.HERE
                         || ProgressReader.of(own).held()
                         || ProgressReader.of(own).settled());
         boolean moves = Intent.hasNodeName(m) && ofPods(m).stream().anyMatch(own -> Children.scope(own) == Scope.MOVE);

@@ -69,7 +69,8 @@ record ReasonCheck(Kubernetes kubernetes, Pace pace, boolean checksDrains) {
                 && Intent.wants(m)
                 && !ProgressReader.hasStarted(m)
                 && Automatic.target(m)
-                        .filter(target -> !r.namespace().drains().isLeaving(target))
+                        .filter(target ->
+                                !r.namespace().drains().activity().demands().containsKey(target))
                         .isPresent();
     }
 

@@ -1,12 +1,12 @@
 package dev.redismaintenance.operator.memory;
 
+import dev.redismaintenance.plan.DrainActivity;
 import dev.redismaintenance.plan.DrainTarget;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** What automatic drains remember about a namespace. Only their check changes it. */
@@ -17,9 +17,8 @@ public final class DrainMemory {
     private final Map<String, Instant> quietSince = new HashMap<>();
     private final Map<String, Instant> lastRequest = new HashMap<>();
     private final Map<String, Instant> heldSince = new HashMap<>();
-    private volatile Set<String> withoutTurn = Set.of();
     private volatile Set<String> forced = Set.of();
-    private volatile Set<DrainTarget> leaving = Set.of();
+    private volatile DrainActivity activity = DrainActivity.NONE;
     private volatile Map<String, String> causes = Map.of();
     private volatile Optional<String> obstacle = Optional.empty();
     private Set<String> followedSets = Set.of();
@@ -51,15 +50,6 @@ public final class DrainMemory {
         return quietSince;
     }
 
-    /** Returns the UIDs of the maintenances whose pods have been away for too long to be waited for. Reconciliations read this. */
-    public Set<String> withoutTurn() {
-        return withoutTurn;
-    }
-
-    public void setWithoutTurn(Set<String> uids) {
-        withoutTurn = Set.copyOf(uids);
-    }
-
     /** Returns the workers that go down whether or not their pods have left. Reconciliations read this. */
     public Set<String> forced() {
         return forced;
@@ -69,20 +59,27 @@ public final class DrainMemory {
         forced = Set.copyOf(workers);
     }
 
-    /** Returns whether the last check has found a reason for a maintenance of this worker or pod. Reconciliations read this. */
-    public boolean isLeaving(DrainTarget target) {
-        return leaving.contains(target);
+    /** Returns what the last check has observed. The passes read this. */
+    public DrainActivity activity() {
+        return activity;
     }
 
-    public void setLeaving(Set<DrainTarget> targets) {
-        leaving = Set.copyOf(targets);
+    public void setActivity(DrainActivity observed) {
+        activity = observed;
+    }
+
+    /** Notes that nothing is drained. */
+    public void rest() {
+        keep(Set.of());
+        heldSince.clear();
+        causes = Map.of();
+        activity = DrainActivity.NONE;
     }
 
     /** Forgets all maintenances but these. */
     public void keep(Set<String> uids) {
         Stream.of(awaySince, quietSince, lastRequest)
                 .forEach(times -> times.keySet().retainAll(uids));
-        setWithoutTurn(withoutTurn.stream().filter(uids::contains).collect(Collectors.toSet()));
     }
 
     /** Returns since when the webhook has held a pod of each Kubernetes Node. */

@@ -13,11 +13,11 @@ import dev.redismaintenance.operator.resource.MaintenanceRequest;
 import dev.redismaintenance.operator.resource.ProgressRecord.Fact;
 import dev.redismaintenance.plan.Admission;
 import dev.redismaintenance.plan.ChangesByOthers;
+import dev.redismaintenance.plan.DrainActivity;
 import dev.redismaintenance.plan.Presence;
 import dev.redismaintenance.plan.Recorded;
 import dev.redismaintenance.plan.Stage;
 import dev.redismaintenance.snapshot.Snapshot;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,45 +33,42 @@ final class PeerReader {
     private final List<MaintenanceRequest> all;
     private final Map<String, PodFacts> pods;
     private final ClusterView view;
-    private final Set<String> withoutTurn;
+    private final DrainActivity drains;
     private final Optional<MaintenanceRequest> ownWorker;
 
     private final Map<String, NodeId> nodes = new HashMap<>();
 
-    /** @param withoutTurn the automatic maintenances whose pods have been away for too long to be waited for */
     PeerReader(
             MaintenanceRequest self,
             List<MaintenanceRequest> all,
             Map<String, PodFacts> pods,
             PodRecords records,
             ClusterView view,
-            Set<String> withoutTurn) {
+            DrainActivity drains) {
         this.records = records;
         this.self = self;
         this.all = all;
         this.pods = pods;
         this.view = view;
-        this.withoutTurn = withoutTurn;
+        this.drains = drains;
         this.ownWorker = self.owner();
         view.all().forEach(m -> m.pod().ifPresent(pod -> nodes.putIfAbsent(pod.name(), m.id())));
     }
 
     List<Peer> read() {
-        List<MaintenanceRequest> others = all.stream()
-                .filter(m -> !m.isOfWorker() && !m.uid().equals(self.uid()))
-                .filter(m -> isOfOwnPod(m) ? concernsOwnPod(m) : isOfCluster(m))
+        List<MaintenanceRequest> others = Stream.concat(
+                        all.stream()
+                                .filter(m -> !m.isOfWorker() && !m.uid().equals(self.uid()))
+                                .filter(m -> isOfOwnPod(m) ? concernsOwnPod(m) : isOfCluster(m)),
+                        all.stream()
+                                .filter(m -> m.isOfWorker() && m.holds() && !self.isPartOf(m))
+                                .flatMap(this::pending))
                 .toList();
-        Set<String> started =
-                others.stream().filter(this::hasBegun).map(m -> m.root().uid()).collect(Collectors.toSet());
-        Stream<Peer> pending = all.stream()
-                .filter(m -> m.isOfWorker() && m.holds() && !self.isPartOf(m))
-                .flatMap(worker -> pending(worker, started.contains(worker.uid())));
-        return Stream.of(
-                        others.stream()
-                                .map(m -> peer(m, started.contains(m.root().uid()))),
-                        pending,
+        RequestOrder order =
+                new RequestOrder(Stream.concat(Stream.of(self), others.stream()).toList(), records, pods, drains);
+        return Stream.concat(
+                        others.stream().map(m -> m.isSaved() ? peer(m, order) : pendingPeer(m, order)),
                         leavingWithoutMaintenance())
-                .flatMap(peers -> peers)
                 .toList();
     }
 
@@ -134,31 +131,25 @@ final class PeerReader {
                         .isPresent();
     }
 
-    /** Returns the pods of a worker's maintenance that have no NodeMaintenance of their own yet. */
-    private Stream<Peer> pending(MaintenanceRequest worker, boolean started) {
+    /** Returns the requests for the pods of a worker that have no NodeMaintenance of their own yet. */
+    private Stream<MaintenanceRequest> pending(MaintenanceRequest worker) {
         Set<String> created = all.stream()
                 .filter(part -> part.isPartOf(worker))
                 .map(MaintenanceRequest::pod)
                 .collect(Collectors.toSet());
-        Set<Peer.Is> is = Peer.Is.of(Map.of(
-                Peer.Is.WANTING,
-                true,
-                Peer.Is.EARLIER,
-                earlier(worker),
-                Peer.Is.LEAVING,
-                !worker.stage().settled(),
-                Peer.Is.STARTED,
-                started,
-                Peer.Is.SETTLED,
-                worker.stage().settled()));
         return pods.values().stream()
-                .filter(p -> p.kubernetesNode().equals(Optional.of(worker.spec().getNodeName())))
+                .filter(p -> p.kubernetesNode().equals(worker.worker()))
                 .map(PodFacts::name)
                 .filter(pod -> nodes.containsKey(pod)
                         && !created.contains(pod)
                         && !pod.equals(self.pod())
                         && covers(worker, pod))
-                .map(pod -> new Peer(worker.name(), pod, Optional.of(nodes.get(pod)), Optional.empty(), is));
+                .map(worker::forPod);
+    }
+
+    private Peer pendingPeer(MaintenanceRequest m, RequestOrder order) {
+        Set<Peer.Is> is = Set.of(Peer.Is.WANTING, m.root().stage().settled() ? Peer.Is.SETTLED : Peer.Is.LEAVING);
+        return new Peer(m.root().name(), m.pod(), node(m), Optional.empty(), order.place(m, self, is, true));
     }
 
     /** An automatic maintenance leaves out the pods that have not opted in. */
@@ -168,11 +159,10 @@ final class PeerReader {
                 || worker.progress().pending().contains(pod);
     }
 
-    private Peer peer(MaintenanceRequest m, boolean started) {
+    private Peer peer(MaintenanceRequest m, RequestOrder order) {
         Optional<MaintenanceRequest> worker = m.owner();
         Stage stage = m.stage();
         boolean sibling = ownWorker.filter(own -> m.isPartOf(own)).isPresent();
-        boolean hasTurn = !sibling && hasTurn(m, stage);
         boolean settled = isSettled(m, stage, sibling);
         boolean left = m.wants() && records.presence(m) != Presence.HERE;
         boolean queuedOnPod = isOfOwnPod(m) && records.awaitsAdmission(m);
@@ -188,21 +178,16 @@ final class PeerReader {
                 && m.spec().isSkipShardsRestore();
         Set<Peer.Is> is = Peer.Is.of(Map.ofEntries(
                 Map.entry(Peer.Is.WANTING, m.holds() && !queuedOnPod),
-                Map.entry(Peer.Is.EARLIER, goesFirst(m)),
-                Map.entry(Peer.Is.BEGUN, hasBegun(m)),
+                // a maintenance of the same pod shares the snapshot, and is not waited for
+                Map.entry(Peer.Is.BEGUN, !isOfOwnPod(m) && records.hasBegun(m)),
                 Map.entry(Peer.Is.SETTLED, settled),
                 Map.entry(Peer.Is.OPENING, isOfOwnPod(m) && opens),
                 Map.entry(Peer.Is.RELEASED, released),
                 Map.entry(Peer.Is.SIBLING, sibling),
-                Map.entry(Peer.Is.STARTED, started),
                 Map.entry(Peer.Is.ALONE, m.isOfSinglePod()),
-                Map.entry(Peer.Is.HAS_TURN, hasTurn),
-                // an update goes on only when its last pod serves again, so that a bad one stops at its first pod
-                Map.entry(
-                        Peer.Is.EXCLUSIVE,
-                        (hasTurn && self.isUpdate()) || (!settled && (movedSlots(m) || beganInOwnShard(m)))),
+                Map.entry(Peer.Is.EXCLUSIVE, !settled && (records.movedSlots(m) || beganInOwnShard(m))),
                 Map.entry(Peer.Is.ENTERING, stage == Stage.ENTERING && !left),
-                Map.entry(Peer.Is.AWAY, isAway(m) || yields),
+                Map.entry(Peer.Is.AWAY, records.isAway(m) || yields),
                 Map.entry(Peer.Is.LEAVING, !left && !sibling && isLeaving(m, stage)),
                 Map.entry(
                         Peer.Is.HOMEWARD,
@@ -211,13 +196,13 @@ final class PeerReader {
         // the pod may have moved before its request was admitted; nodeName cannot change
         Optional<String> serviced = worker.map(o -> o.spec().getNodeName())
                 .or(() -> records.admission(m).worker());
-        return new Peer(m.name(), m.pod(), node(m), serviced, is);
+        return new Peer(m.name(), m.pod(), node(m), serviced, order.place(m, self, is, replicates(m)));
     }
 
     private boolean isSettled(MaintenanceRequest m, Stage stage, boolean sibling) {
-        boolean aboutToReturn = sibling && stage.servesNothing() && returns(m) && records.presence(m) == Presence.HERE;
+        boolean aboutToReturn = sibling && stage.servesNothing() && m.returns() && records.presence(m) == Presence.HERE;
         // an update may wait for a pod that cannot be restored, which must not hold up evictions as well
-        boolean queuedUpdate = m.isUpdate() && !self.isUpdate() && stage == Stage.QUEUED && !hasBegun(m);
+        boolean queuedUpdate = m.isUpdate() && !self.isUpdate() && stage == Stage.QUEUED && !records.hasBegun(m);
         // a primary may be waiting for this very replica to leave their worker, or to return to service
         boolean awaitsOwnPod =
                 (sibling || !self.wants()) && stage == Stage.COPYING && self.automatic() && isPrimaryOfOwnPod(m);
@@ -229,29 +214,6 @@ final class PeerReader {
                 .flatMap(Member::primary)
                 .filter(id -> node(m).equals(Optional.of(id)))
                 .isPresent();
-    }
-
-    /** A pod that cannot be restored holds up only updates, and only if its own update may be the cause. */
-    private boolean hasTurn(MaintenanceRequest m, Stage stage) {
-        boolean stuck = stage == Stage.RETURN_STALLED && !(self.isUpdate() && m.isUpdate() && failsToReplicate(m));
-        return self.automatic()
-                && m.automatic()
-                && hasBegun(m)
-                && stage != Stage.POSTPONED
-                && !(isAway(m) && (self.isUpdate() || isReady(m, stage)))
-                && !stuck
-                && !withoutTurn.contains(m.uid());
-    }
-
-    private boolean isReady(MaintenanceRequest m, Stage stage) {
-        return stage.settled()
-                && Optional.ofNullable(pods.get(m.pod()))
-                        .filter(PodFacts::ready)
-                        .isPresent();
-    }
-
-    private boolean isAway(MaintenanceRequest m) {
-        return m.wants() && records.servesElsewhere(m);
     }
 
     private boolean isRejoining(MaintenanceRequest m) {
@@ -303,22 +265,8 @@ final class PeerReader {
         return m.holds() && m.root().wants() && !m.isUpdate() && (!stage.settled() || awaitsEviction);
     }
 
-    /** Returns whether the other one is first in the one order of a cluster: by {@link #rank}, and then by age. */
-    private boolean goesFirst(MaintenanceRequest m) {
-        int byRank = Integer.compare(rank(m), rank(self));
-        return byRank == 0 ? !isAway(self) && earlier(m) : byRank < 0;
-    }
-
-    /** A pod that joins its shard again is first, because the others may wait for its copy. One that is closed to go home is last. */
-    private int rank(MaintenanceRequest m) {
-        if (isAway(m)) {
-            return 0;
-        }
-        return records.presence(m) == Presence.GOING_HOME ? 2 : 1;
-    }
-
     /** No node can replicate from a primary that is down. */
-    private boolean failsToReplicate(MaintenanceRequest m) {
+    private boolean replicates(MaintenanceRequest m) {
         return node(m).flatMap(view::member)
                 .filter(node -> node.reachable()
                         && (node.voter()
@@ -327,36 +275,7 @@ final class PeerReader {
                                         .flatMap(view::member)
                                         .filter(view::down)
                                         .isPresent()))
-                .isEmpty();
-    }
-
-    /** A maintenance of the same pod is part of the same activation, and is not waited for. */
-    private boolean hasBegun(MaintenanceRequest m) {
-        boolean marked =
-                Optional.ofNullable(pods.get(m.pod())).flatMap(PodFacts::mark).isPresent();
-        return !isOfOwnPod(m) && (marked || records.of(m).isPresent());
-    }
-
-    /** The maintenance of a worker's pod is as old as that of the worker. */
-    private boolean earlier(MaintenanceRequest m) {
-        int age = MaintenanceRequest.OLDEST_FIRST.compare(m.root(), ownWorker.orElse(self));
-        return (age == 0 ? orderOfSiblings().compare(m, self) : age) < 0;
-    }
-
-    /** Pods return in reverse order, so that each finds its shard as it left it. Slots return last, because they take long. */
-    private Comparator<MaintenanceRequest> orderOfSiblings() {
-        return Comparator.comparing((MaintenanceRequest m) -> !returns(m))
-                .thenComparing(m -> returns(m) && movedSlots(m))
-                .thenComparing(m -> returns(m) ? -m.origin().turn() : m.origin().turn())
-                .thenComparing(MaintenanceRequest::uid);
-    }
-
-    private boolean returns(MaintenanceRequest m) {
-        return !m.wants() || (!m.root().wants() && !m.root().dryRun());
-    }
-
-    private boolean movedSlots(MaintenanceRequest m) {
-        return snapshot(m).filter(s -> !s.transfers().isEmpty()).isPresent();
+                .isPresent();
     }
 
     /** The view does not show this once a spare has replaced one of the two nodes. */

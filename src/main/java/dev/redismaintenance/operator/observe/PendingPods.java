@@ -13,7 +13,6 @@ import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.Trouble;
 import dev.redismaintenance.plan.machine.ClusterRehearsal;
-import dev.redismaintenance.plan.machine.EvictionPolicy;
 import dev.redismaintenance.plan.machine.EvictionSettings;
 import dev.redismaintenance.plan.machine.WorkerPod;
 import dev.redismaintenance.plan.machine.WorkerRehearsal;
@@ -54,17 +53,6 @@ public final class PendingPods {
             List<ClusterRehearsal> clusters) {
         static Found unobserved(List<String> pods) {
             return new Found(pods, List.of(), Map.of(), Map.of(), List.of());
-        }
-    }
-
-    /** One maintenance of a worker at one moment. */
-    record Entering(MaintenanceRequest resource, List<MaintenanceRequest> all, EvictionPolicy evicting, Instant now) {
-        String namespace() {
-            return resource.namespace();
-        }
-
-        boolean isHere(PodFacts pod) {
-            return pod.kubernetesNode().equals(Optional.of(resource.spec().getNodeName()));
         }
     }
 

@@ -235,4 +235,22 @@ public final class PodRecords {
     List<Snapshot> snapshots() {
         return snapshots;
     }
+
+    /** Returns whether the pod is still asked for, and is an ordinary node on another worker. */
+    boolean isAway(MaintenanceRequest m) {
+        return m.wants() && servesElsewhere(m);
+    }
+
+    /** Returns whether the pod has the label, or the request has a snapshot. */
+    boolean hasBegun(MaintenanceRequest m) {
+        return pod(m).flatMap(PodFacts::mark).isPresent() || of(m).isPresent();
+    }
+
+    boolean movedSlots(MaintenanceRequest m) {
+        return of(m).filter(live -> !live.snapshot().transfers().isEmpty()).isPresent();
+    }
+
+    boolean borrows(MaintenanceRequest m) {
+        return of(m).filter(live -> !live.snapshot().loans().isEmpty()).isPresent();
+    }
 }

@@ -4,7 +4,6 @@ import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.gate.Peer;
 import dev.redismaintenance.kubernetes.KubernetesException;
-import dev.redismaintenance.operator.observe.PendingPods.Entering;
 import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.Trouble;
 import dev.redismaintenance.plan.machine.WorkerRehearsal;

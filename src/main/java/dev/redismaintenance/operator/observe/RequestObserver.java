@@ -198,7 +198,7 @@ final class RequestObserver {
     private OtherOperations beside(ClusterObservation cluster, List<Snapshot> others) throws KubernetesException {
         ClusterView view = cluster.view();
         List<Peer> peers = new PeerReader(
-                        self, all, pods, records, view, memory.drains().withoutTurn())
+                        self, all, pods, records, view, memory.drains().activity())
                 .read().stream()
                         .map(p -> p.podName().equals(self.pod()) ? p.ofPod(podName) : p)
                         .toList();

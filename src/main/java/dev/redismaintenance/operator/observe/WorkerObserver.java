@@ -102,8 +102,7 @@ public final class WorkerObserver {
                     : PendingPods.Found.unobserved(List.of());
         } else {
             coming = entering(
-                    new PendingPods.Entering(
-                            MaintenanceRequest.of(resource, all), MaintenanceRequest.of(all), evictions, now),
+                    new Entering(MaintenanceRequest.of(resource, all), MaintenanceRequest.of(all), evictions, now),
                     parts,
                     cordon.isPresent());
         }
@@ -132,7 +131,7 @@ public final class WorkerObserver {
         return new WorkerObservation(situation, all, children, coming.looks());
     }
 
-    private PendingPods.Found entering(PendingPods.Entering e, List<WorkerPod> parts, boolean workerExists)
+    private PendingPods.Found entering(Entering e, List<WorkerPod> parts, boolean workerExists)
             throws KubernetesException {
         String worker = e.resource().spec().getNodeName();
         List<String> known = e.resource().progress().pending().stream()

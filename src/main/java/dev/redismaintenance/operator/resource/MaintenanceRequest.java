@@ -9,6 +9,7 @@ import dev.redismaintenance.cluster.text.TimeText;
 import dev.redismaintenance.gate.Overrides;
 import dev.redismaintenance.operator.resource.ProgressRecord.Fact;
 import dev.redismaintenance.operator.resource.ProgressRecord.Text;
+import dev.redismaintenance.plan.DrainTarget;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Request;
 import dev.redismaintenance.plan.Scope;
@@ -154,6 +155,15 @@ public record MaintenanceRequest(
                 State.UNSAVED);
     }
 
+    /** Returns what this request of a worker asks of the pods that it has found, and that have no NodeMaintenance yet. */
+    public List<MaintenanceRequest> pending(List<MaintenanceRequest> all) {
+        return progress().pending().stream()
+                .filter(pod -> all.stream()
+                        .noneMatch(part -> part.isPartOf(this) && part.pod().equals(pod)))
+                .map(this::forPod)
+                .toList();
+    }
+
     /** Returns the request of a pod as it will be when it is ended. It is a dry run, so that nothing is asked only because of it. */
     public MaintenanceRequest endingWith(NodeMaintenanceSpec asked) {
         NodeMaintenanceSpec off = Serialization.clone(asked);
@@ -228,6 +238,26 @@ public record MaintenanceRequest(
     public boolean isOfSinglePod() {
         return !isOfWorker()
                 && requestedBy().filter(kind -> kind != LeaveRequest.Kind.Drain).isPresent();
+    }
+
+    /** Returns whether a drain has started the request, with the webhook or without. */
+    public boolean isOfDrain() {
+        return automatic() && root().isOfWorker();
+    }
+
+    /** Returns the worker or the single pod that is asked for. */
+    public DrainTarget target() {
+        return worker().<DrainTarget>map(DrainTarget.Worker::new).orElseGet(() -> new DrainTarget.Pod(pod()));
+    }
+
+    /** Returns whether its end was asked for, or that of its worker's request. */
+    public boolean returns() {
+        return !wants() || (!root().wants() && !root().dryRun());
+    }
+
+    /** Returns the request whose progress applies to the pod: that of its worker, until the pod has a NodeMaintenance. */
+    public MaintenanceRequest effective() {
+        return isSaved() ? this : root();
     }
 
     public boolean isUpdate() {

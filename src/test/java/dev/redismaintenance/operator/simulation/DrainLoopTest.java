@@ -8,6 +8,7 @@ import dev.redismaintenance.memory.Flavour;
 import dev.redismaintenance.memory.Timing;
 import dev.redismaintenance.memory.Topology;
 import dev.redismaintenance.operator.drains.Disruption;
+import dev.redismaintenance.operator.observe.RequestOrder;
 import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.operator.resource.ProgressReader;
 import dev.redismaintenance.operator.resource.ProgressRecord;
@@ -17,7 +18,6 @@ import dev.redismaintenance.operator.simulation.world.SharedNamespace;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.EvictionRecord;
 import dev.redismaintenance.plan.Step;
-import dev.redismaintenance.plan.machine.DrainPlanner;
 import dev.redismaintenance.tier.Seeds;
 import java.time.Duration;
 import java.time.Instant;
@@ -148,7 +148,7 @@ class DrainLoopTest {
 
         long seconds = new Loop(namespace, Volumes.MOVABLE, LONGEST_DRAIN).patch("worker-1", 0);
 
-        assertTrue(seconds < DrainPlanner.TURN.toSeconds(), seconds + " seconds");
+        assertTrue(seconds < RequestOrder.TURN.toSeconds(), seconds + " seconds");
     }
 
     @Test
@@ -168,7 +168,7 @@ class DrainLoopTest {
 
         namespace.start(activities.evict(List.of("cache-3"), Activities.RETRY));
 
-        namespace.finishActivities((int) DrainPlanner.TURN.toSeconds());
+        namespace.finishActivities((int) RequestOrder.TURN.toSeconds());
     }
 
     private static final class Loop {

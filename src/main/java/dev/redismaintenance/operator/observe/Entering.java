@@ -1,0 +1,19 @@
+package dev.redismaintenance.operator.observe;
+
+import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.operator.resource.MaintenanceRequest;
+import dev.redismaintenance.plan.machine.EvictionPolicy;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/** One maintenance of a worker at one moment. */
+record Entering(MaintenanceRequest resource, List<MaintenanceRequest> all, EvictionPolicy evicting, Instant now) {
+    String namespace() {
+        return resource.namespace();
+    }
+
+    boolean isHere(PodFacts pod) {
+        return pod.kubernetesNode().equals(Optional.of(resource.spec().getNodeName()));
+    }
+}
