@@ -126,7 +126,7 @@ record ReadFailure(
     static boolean needsWitnesses(
             MaintenanceRequest request, PodFacts pod, MemberSearch members, ConnectionChoice chosen) {
         return members.isSilent(pod)
-                || (request.requestedBy().isPresent()
+                || ((pod.leave().request().isPresent() || request.requestedBy().isPresent())
                         && members.error(pod.name())
                                 .filter(e -> !chosen.showsNoClusterNode(pod, e))
                                 .isPresent());

@@ -310,13 +310,14 @@ final class RequestObserver {
         if (begun) {
             return view.blind() ? Optional.of(failure.ofCluster()) : failure.ofPod(view, node);
         }
-        Optional<PodFacts> single = pod.filter(p -> self.isOfSinglePod());
+        // a pod that is asked to leave may go if it is no cluster node, whichever request observes it
+        Optional<PodFacts> asked = pod.filter(p -> p.leave().request().isPresent());
         if (!members.leadsOn()
-                && single.filter(p -> p.reach().ignored() && PodClassifier.isSingle(p, pods.values().stream()))
+                && asked.filter(p -> p.reach().ignored() && PodClassifier.isSingle(p, pods.values().stream()))
                         .isPresent()) {
             return ofIgnoredPod(failure.ofPod(view, node));
         }
-        boolean otherProgram = single.flatMap(p -> members.error(podName).filter(e -> chosen.showsNoClusterNode(p, e)))
+        boolean otherProgram = asked.flatMap(p -> members.error(podName).filter(e -> chosen.showsNoClusterNode(p, e)))
                 .isPresent();
         return failure.ofPod(view, node)
                 .map(cause -> otherProgram ? new Trouble(Reason.NotAClusterMember, cause.message()) : cause);

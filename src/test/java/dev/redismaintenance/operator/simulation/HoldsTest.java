@@ -12,6 +12,7 @@ import dev.redismaintenance.memory.Timing;
 import dev.redismaintenance.memory.Topology;
 import dev.redismaintenance.operator.drains.Disruption;
 import dev.redismaintenance.operator.simulation.world.Activities;
+import dev.redismaintenance.operator.simulation.world.MachineScene;
 import dev.redismaintenance.operator.simulation.world.SharedNamespace;
 import dev.redismaintenance.operator.simulation.world.WatchedCluster;
 import dev.redismaintenance.operator.simulation.world.Workloads;
@@ -149,10 +150,16 @@ class HoldsTest {
         assertEquals(List.of("cache-5"), namespace.pods.scheduler().evictions());
     }
 
-    @Test
-    void a_drain_takes_a_replica_whose_server_refuses_the_operator() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_drain_takes_a_replica_whose_server_refuses_the_operator(boolean withMaintenanceOfPerson) {
         sample(SharedNamespace.pairs(0, 3, 1, 4, 2, 4));
         cache.servers.trouble("cache-3", ServerException.Kind.Refused, "ERR max number of clients reached");
+        if (withMaintenanceOfPerson) {
+            MachineScene.applyNode(namespace.world, "patch", "worker-3", spec -> {});
+            namespace.seconds(5);
+        }
+
         namespace.start(activities.drain("worker-3"));
         namespace.within(30, "the eviction", () -> namespace.wasEvicted("cache-3"));
     }

@@ -55,6 +55,22 @@ class ReleasedPodsTest {
     }
 
     @Test
+    void a_stalled_maintenance_of_a_person_does_not_hold_a_pod_that_is_no_cluster_node() {
+        world.pods.ownStatefulSet(OTHER);
+        leaveCluster(false);
+        world.cluster.trouble(OTHER, ServerException.Kind.AuthenticationFailed, "WRONGPASS");
+        world.pods.ignore(OTHER);
+        world.kubernetes.apply("patch", OTHER, spec -> {});
+        w.seconds(5);
+
+        assertEquals(Optional.empty(), w.insist(OTHER));
+        for (int second = 0; second < 20; second++) {
+            w.seconds(1);
+            assertTrue(w.namespace.isDrainable(OTHER), "the release lasts");
+        }
+    }
+
+    @Test
     void a_primary_with_the_annotation_ignore_hands_over_like_any_other() {
         world.pods.ignore("cache-0");
         assertEquals(Optional.empty(), w.insist("cache-0"));
