@@ -1,7 +1,6 @@
 package dev.redismaintenance.operator.observe;
 
 import dev.redismaintenance.cluster.NodeId;
-import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.SlotRanges;
 import dev.redismaintenance.cluster.pod.LeaveRequest;
 import dev.redismaintenance.cluster.pod.PodFacts;
@@ -218,7 +217,7 @@ final class PeerReader {
 
     private boolean isRejoining(MaintenanceRequest m) {
         boolean empty = node(m).flatMap(view::member)
-                .map(node -> node.reachable() && node.role() == Role.PRIMARY && !node.voter())
+                .map(node -> node.reachable() && node.emptyPrimary())
                 .orElseGet(() -> Optional.ofNullable(pods.get(m.pod()))
                         .filter(PodFacts::running)
                         .isPresent());
@@ -265,17 +264,17 @@ final class PeerReader {
         return m.holds() && m.root().wants() && !m.isUpdate() && (!stage.settled() || awaitsEviction);
     }
 
-    /** No node can replicate from a primary that is down. */
+    /** Returns whether the node works in its shard. No node can replicate from a primary that is down, so that counts too. */
     private boolean replicates(MaintenanceRequest m) {
-        return node(m).flatMap(view::member)
-                .filter(node -> node.reachable()
-                        && (node.voter()
-                                || node.receivesStream()
-                                || node.primary()
-                                        .flatMap(view::member)
-                                        .filter(view::down)
-                                        .isPresent()))
-                .isPresent();
+        Optional<Member> node = node(m).flatMap(view::member).filter(Member::reachable);
+        Stream<Member> primaries = Stream.concat(
+                node.flatMap(Member::primary).flatMap(view::member).stream(), view.ownersOf(recordedSlots(m)).stream());
+        boolean runs = node.isPresent()
+                || Optional.ofNullable(pods.get(m.pod()))
+                        .filter(PodFacts::ready)
+                        .isPresent();
+        return node.filter(found -> found.voter() || found.receivesStream()).isPresent()
+                || (runs && primaries.anyMatch(view::down));
     }
 
     /** The view does not show this once a spare has replaced one of the two nodes. */

@@ -196,8 +196,8 @@ public final class RequestOrder {
         boolean needed =
                 ordinary && waiting.stream().anyMatch(other -> other.effective().isStalledBy(Reason.ReplicaAway));
         return automatic.stream()
-                .filter(other ->
-                        losesTurn(m, demand, demand(other).orElseThrow().signal()))
+                .filter(other -> !awaitsReturn(other)
+                        && losesTurn(m, demand, demand(other).orElseThrow().signal()))
                 .findFirst()
                 .map(other ->
                         "no pod was evicted from it, and " + isWaiting(other) + ". This one gets another turn later")
@@ -213,6 +213,16 @@ public final class RequestOrder {
         boolean comesBack =
                 demand.signal() == Signal.EVICTION && demand.silence().compareTo(EVICTION_PAUSE) < 0 && !waits(m);
         return unused && (waiting == Signal.REQUEST || (waiting == Signal.EVICTION && !comesBack));
+    }
+
+    /** An update could not use the turn while its last pod does not serve again. */
+    private boolean awaitsReturn(MaintenanceRequest m) {
+        return m.isUpdate()
+                && requests.stream()
+                        .anyMatch(last -> last.isUpdate()
+                                && !last.wants()
+                                && !last.pod().equals(m.pod())
+                                && hasTurn(last, m, false));
     }
 
     private boolean waits(MaintenanceRequest m) {
