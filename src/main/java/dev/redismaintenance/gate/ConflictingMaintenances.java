@@ -2,7 +2,6 @@ package dev.redismaintenance.gate;
 
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.SlotRanges;
-import dev.redismaintenance.cluster.node.Setting;
 import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.Member;
 import java.util.Comparator;
@@ -103,9 +102,7 @@ final class ConflictingMaintenances {
     }
 
     private boolean keepsCopies(Member primary, Set<NodeId> gone) {
-        int replicas = primary.setting(Setting.MIN_REPLICAS_TO_WRITE)
-                .map(Integer::parseInt)
-                .orElse(0);
+        int replicas = primary.minReplicasToWrite();
         return view.shardOf(primary.id())
                         .filter(m -> !gone.contains(m.id()) && m.goodCopy())
                         .count()

@@ -25,9 +25,4 @@ public record Question(ClusterView now, ClusterView after, UnavailableNodes away
         touched = Set.copyOf(touched);
         denied = Map.copyOf(denied);
     }
-
-    public Question(ClusterView now, ClusterView after, UnavailableNodes away, Set<NodeId> touched, Map<NodeId, List<String>> denied,
-            OtherOperations others, boolean begun, Moving moving) {
-        this(now, after, away, touched, denied, others, begun, moving, Set.of());
-    }
 }

@@ -54,7 +54,8 @@ public final class Decisions {
                 .ifPresent(inventory -> sending.merge(t.from(), Room.forKeys(inventory, t.slots()), Math::max)));
         return s.rights().overrides().apply(Gates.ask(new Question(s.view(), s.view().afterMoves(plan.transfers()), away, all, denied,
                 s.others(), s.begun(),
-                new Moving(plan.incoming(), plan.unplaced(), s.ours(), s.slots().left(), s.rights().keyLoss(), sending, s.node()))));
+                new Moving(plan.incoming(), plan.unplaced(), s.ours(), s.slots().left(), s.rights().keyLoss(), sending, s.node()),
+                        Set.of())));
     }
 
     /**

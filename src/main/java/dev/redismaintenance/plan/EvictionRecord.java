@@ -18,8 +18,6 @@ public record EvictionRecord(String pod, Purpose purpose, String uid, Duration a
         /** The pod may return to its former worker. */
         RETURN,
         /** Not an eviction: the pod did not become ready on another worker, so the maintenance is undone. */
-        GIVEN_UP,
-        /** Not an eviction: a PodDisruptionBudget has refused to evict this pod for the first time. */
-        REFUSED
+        GIVEN_UP
     }
 }

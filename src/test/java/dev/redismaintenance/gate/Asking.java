@@ -120,7 +120,7 @@ final class Asking {
     Verdict answerOf(Gate gate) {
         ClusterView now = simulation.view();
         return gate.ask(new Question(now, step.apply(now), UnavailableNodes.of(gone), touched, denied,
-                new OtherOperations(peers, Set.of(), SlotRanges.NONE, rollouts, takeovers), begun, moving));
+                new OtherOperations(peers, Set.of(), SlotRanges.NONE, rollouts, takeovers), begun, moving, Set.of()));
     }
 
     private Set<NodeId> ids(String... pods) {

@@ -111,7 +111,7 @@ class NoOtherOperationTest {
                 somebodyGoes |= gate.ask(new Question(NOTHING, NOTHING, UnavailableNodes.of(Set.of()), Set.of(), Map.of(),
                         new OtherOperations(peers, Set.of(), SlotRanges.NONE, List.of(), List.of()),
                         all.get(i)[1],
-                        Asking.NO_SLOTS)).isPassed();
+                        Asking.NO_SLOTS, Set.of())).isPassed();
             }
             assertTrue(somebodyGoes, "all of them wait for each other in round " + round);
         }

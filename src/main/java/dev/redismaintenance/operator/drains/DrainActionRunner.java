@@ -135,7 +135,7 @@ record DrainActionRunner(Kubernetes kubernetes, String namespace, boolean webhoo
     private String freeName(String wanted) throws KubernetesException {
         Set<String> names = kubernetes.maintenances(namespace).stream()
                 .filter(m -> !(Automatic.is(m)
-                        && m.getMetadata().getDeletionTimestamp() == null
+                        && !m.isMarkedForDeletion()
                         && ProgressReader.of(m) != Stage.RETURN_STALLED
                         && wanted.equals(m.getSpec().getNodeName())))
                 .map(m -> m.getMetadata().getName())

@@ -344,7 +344,7 @@ public final class DrainLoop {
     }
 
     private static Stream<PodFacts> on(String machine, List<PodFacts> pods) {
-        return pods.stream().filter(p -> p.kubernetesNode().equals(Optional.of(machine)));
+        return pods.stream().filter(p -> p.isOn(machine));
     }
 
     private Duration since(Instant then) {

@@ -13,7 +13,6 @@ import dev.redismaintenance.plan.machine.LeaveRequests;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -44,7 +43,7 @@ record PausedDrains(LeaveRequests requests, RunningDrains running) {
 
     static boolean isHeldOn(PodFacts pod, NodeMaintenance worker) {
         return !pod.terminating()
-                && pod.kubernetesNode().equals(Optional.of(worker.getSpec().getNodeName()))
+                && pod.isOn(worker.getSpec().getNodeName())
                 && pod.leave()
                         .request()
                         .filter(request -> request.kind() == LeaveRequest.Kind.Drain)

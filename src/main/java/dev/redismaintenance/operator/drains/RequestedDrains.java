@@ -3,7 +3,6 @@ package dev.redismaintenance.operator.drains;
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.cluster.pod.LeaveRequest;
 import dev.redismaintenance.cluster.pod.PodFacts;
-import dev.redismaintenance.cluster.pod.Reach;
 import dev.redismaintenance.operator.memory.ClusterMemory;
 import dev.redismaintenance.operator.memory.DrainMemory;
 import dev.redismaintenance.operator.resource.Automatic;
@@ -139,7 +138,7 @@ final class RequestedDrains {
                 && askedOf(RunningDrains.target(m)).findAny().isPresent();
         boolean givesWay = Automatic.ofSinglePod(m)
                 ? stage.returns() && (replaced || stage.settled())
-                : m.getMetadata().getDeletionTimestamp() != null
+                : m.isMarkedForDeletion()
                         && (stage == Stage.RETURN_STALLED || (!Automatic.declined(m) && running.onlyRemembersHomes(m)));
         return running.hasLostPod(m) || !givesWay;
     }
@@ -241,10 +240,9 @@ final class RequestedDrains {
     /** The cluster of a pod that has crashed ever since it was created is not known, but its controller is. */
     private boolean ofOneCluster(PodFacts one, PodFacts other) {
         Optional<ClusterMemory> cluster = running.namespace().clusters().ofPod(one.name());
-        Optional<Reach.Controller> controller = one.reach().controller();
         return (cluster.isPresent()
                         && cluster.equals(running.namespace().clusters().ofPod(other.name())))
-                || (controller.isPresent() && controller.equals(other.reach().controller()));
+                || one.hasControllerOf(other);
     }
 
     /** A pod that waits for its turn cannot tell what ends the wait. The maintenance that it waits for can. */

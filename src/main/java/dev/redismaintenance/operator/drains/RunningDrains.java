@@ -142,9 +142,8 @@ record RunningDrains(
 
     private Stream<PodFacts> podsOf(DrainTarget target) {
         return pods.stream()
-                .filter(pod -> target instanceof DrainTarget.Pod
-                        ? pod.name().equals(target.name())
-                        : pod.kubernetesNode().equals(Optional.of(target.name())));
+                .filter(pod ->
+                        target instanceof DrainTarget.Pod ? pod.name().equals(target.name()) : pod.isOn(target.name()));
     }
 
     /** Returns whether all that is left of a worker's maintenance is the way home of its pods, and roles that wait for other pods. */

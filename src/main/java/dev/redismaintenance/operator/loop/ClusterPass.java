@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -20,7 +21,8 @@ import java.util.stream.Stream;
  * <p>No step waits for its result, which the next pass observes. A pass may be cut after any call, and a new process continues from what
  * it observes. A pass that finds nothing new writes nothing.
  */
-record ClusterPass(WishReader reader, PlanCheck check, PodLoop pods, OperatorSettings settings) {
+record ClusterPass(
+        WishReader reader, PlanCheck check, PodLoop pods, Supplier<PodEvictor> evictors, OperatorSettings settings) {
 
     /** @param resources the NodeMaintenances of the cluster's pods */
     void run(Pass pass, ClusterMemory cluster, List<Reconciliation> resources, PassResult result) {
@@ -56,10 +58,11 @@ record ClusterPass(WishReader reader, PlanCheck check, PodLoop pods, OperatorSet
         }
 
         // 4. Act and report for each pod: its label, its progress and status, and then its step.
+        PodEvictor evictor = evictors.get();
         for (PodPlan pod : confirmed) {
             Reconciliation r = byRequest.get(pod.asked().uid());
             if (pod.asked().isSaved()) {
-                result.finish(r, () -> pods.carryOut(r, pod));
+                result.finish(r, () -> pods.carryOut(r, pod, evictor));
             } else {
                 result.attempt(r, () -> Optional.of(pods.label(r, pod)));
             }
@@ -74,7 +77,7 @@ record ClusterPass(WishReader reader, PlanCheck check, PodLoop pods, OperatorSet
         List<Wish> wishes = new ArrayList<>();
         KnownClusters known = r.namespace().clusters();
         for (String pod : HeldPods.of(reader.kubernetes(), r.request(), r.pass().requests())) {
-            if (known.passOf(pod) == cluster) {
+            if (known.passOf(pod).equals(cluster)) {
                 reader.readHeld(r, pod, cluster, round)
                         .ifPresentOrElse(
                                 wishes::add, () -> result.wake(r.namespace().itemOf(pod)));
@@ -101,7 +104,7 @@ record ClusterPass(WishReader reader, PlanCheck check, PodLoop pods, OperatorSet
             refusal = Optional.of(ErrorReporter.forbidden(e));
         }
         PodPlan refused = PodPlan.refused(refusal.get());
-        result.finish(r, () -> pods.carryOut(r, refused));
+        result.finish(r, () -> pods.labelReportAndAct(r, refused));
         return Optional.empty();
     }
 }

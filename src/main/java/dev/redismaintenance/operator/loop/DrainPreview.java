@@ -104,7 +104,7 @@ public final class DrainPreview {
             throws KubernetesException {
         String worker = drain.spec().getNodeName();
         List<PodFacts> held = pods.stream()
-                .filter(pod -> pod.kubernetesNode().equals(Optional.of(worker)) && pod.running() && !pod.terminating())
+                .filter(pod -> pod.isOn(worker) && pod.running() && !pod.terminating())
                 .filter(pod -> !seen.situation().ignored().contains(pod.name()))
                 .toList();
         List<PodFacts> released = new ArrayList<>();

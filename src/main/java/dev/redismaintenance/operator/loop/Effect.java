@@ -110,7 +110,7 @@ record Effect(Kind kind, String request, Set<String> pods, boolean grants) {
 
     /** The copies of the own shard always count, because the safety checks rely on them. */
     static Set<String> pods(Situation s, Stream<NodeId> nodes) {
-        Stream<Member> shard = Stream.concat(s.node().flatMap(s.view()::primaryOf).stream(), s.ownersOfShard().stream())
+        Stream<Member> shard = Stream.concat(s.primary().stream(), s.ownersOfShard().stream())
                 .flatMap(primary -> s.view().shardOf(primary.id()))
                 .distinct()
                 .limit(MOST_COPIES);

@@ -92,10 +92,10 @@ public final class MaintenanceLoop {
                 new SubscriberCloser(kubernetes, servers), leases, readyMonitor, listener, pace);
         PodClassifier classifier = new PodClassifier(kubernetes, discovery);
         this.clusters = new ClusterPass(new WishReader(kubernetes, new ReleaseSurvey(kubernetes, observer, classifier), pace),
-                new PlanCheck(kubernetes), pods, settings);
+                new PlanCheck(kubernetes), pods, () -> new PodEvictor(kubernetes, settings.evictions(), listener, clock), settings);
         this.workers = new WorkerLoop(kubernetes,
                 new WorkerObserver(kubernetes, observer, classifier, memory, questions, pace.waitsTooLong(), settings.evictions()),
-                new WorkerStepRunner(kubernetes, () -> new PodEvictor(kubernetes, observer, settings.evictions(), clock), runner),
+                new WorkerStepRunner(kubernetes, runner),
                 leases, listener, pace, settings);
         this.releases = new ReleaseCheck(kubernetes,
                 () -> new ReleaseSurvey(kubernetes, Observer.ofRelease(kubernetes, servers, emptyMemory.get(), discovery), classifier),

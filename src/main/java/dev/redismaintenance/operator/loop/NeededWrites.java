@@ -78,10 +78,6 @@ record NeededWrites(List<PlannedWrite> writes, long snapshots, long maintenances
         return new NeededWrites(writes, snapshots, maintenances);
     }
 
-    static boolean holdsCordon(WorkerSituation s) {
-        return s.cordon().filter(cordon -> cordon.heldFor(s.self())).isPresent();
-    }
-
     /** A real run takes the Lease before its first change anyway. */
     private static List<PlannedWrite> lease(NodeMaintenance resource) {
         return Intent.dryRun(resource) ? List.of(new PlannedWrite.TakeLease(NamespaceLease.NAME)) : List.of();

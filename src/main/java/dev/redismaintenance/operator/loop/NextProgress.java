@@ -30,6 +30,7 @@ import java.util.stream.Collectors;
 record NextProgress(NodeMaintenance resource, Decision decision, boolean stalled) {
 
     private static final Set<Reason> AFTER_FAILOVER = Set.of(Reason.WaitingForHandover, Reason.WaitingForViews);
+    private static final Set<Reason> EVICTING = Set.of(Reason.EvictingPods, Reason.BudgetRefuses);
     private static final Set<Reason> CLEANING_UP =
             Set.of(Reason.CleaningUp, Reason.ReturningToService, Reason.Restored);
     /** These reasons do not show that the maintenance is over, although no snapshot was seen. */
@@ -60,18 +61,23 @@ record NextProgress(NodeMaintenance resource, Decision decision, boolean stalled
         // the roles change until a failover has settled, and are not worth a write until then
         Optional<Member> slotless = s.target().filter(node -> entering && s.begun() && !failover && !node.voter());
         Set<Fact> facts = ProgressRecord.holding(Map.of(
-                Fact.LEFT, entering && s.hasLeft(),
-                Fact.SERVES, entering && s.hasLeft() && serves,
+                Fact.LEFT,
+                entering && s.hasLeft(),
+                Fact.SERVES,
+                entering && s.hasLeft() && serves,
                 Fact.REPLICA,
-                        slotless.filter(node -> node.role() == Role.REPLICA && !s.hasLeft())
-                                .isPresent(),
-                Fact.FAILOVER, failover,
+                slotless.filter(node -> node.role() == Role.REPLICA && !s.hasLeft())
+                        .isPresent(),
+                Fact.FAILOVER,
+                failover,
+                Fact.BUDGET,
+                decision.reason() == Reason.BudgetRefuses,
                 Fact.RESTORED,
-                        !entering
-                                && (CLEANING_UP.contains(decision.reason())
-                                        || (before.is(Fact.RESTORED)
-                                                && (decision instanceof Decision.Done
-                                                        || s.recorded().isEmpty())))));
+                !entering
+                        && (CLEANING_UP.contains(decision.reason())
+                                || (before.is(Fact.RESTORED)
+                                        && (decision instanceof Decision.Done
+                                                || s.recorded().isEmpty())))));
         return record(
                 s.slots().moving(),
                 facts,
@@ -125,8 +131,11 @@ record NextProgress(NodeMaintenance resource, Decision decision, boolean stalled
 
     private ProgressRecord record(boolean moving, Set<Fact> facts, Map<Text, String> texts) {
         boolean stands = stalled || decision instanceof Decision.Refuse;
-        Stage stage = Stage.of(
-                Intent.wants(resource), Intent.dryRun(resource) && !moving, decision.reason(), stands, isReady());
+        // a pod that is being evicted still serves nothing
+        Reason reason = EVICTING.contains(decision.reason()) && !Intent.hasNodeName(resource)
+                ? Reason.WaitingForRelease
+                : decision.reason();
+        Stage stage = Stage.of(Intent.wants(resource), Intent.dryRun(resource) && !moving, reason, stands, isReady());
         return new ProgressRecord(
                 resource.getMetadata().getGeneration(),
                 stage,

@@ -6,7 +6,6 @@ import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.operator.idle.AtRiskPods;
 import dev.redismaintenance.operator.report.EventReason;
 import dev.redismaintenance.operator.resource.Intent;
-import dev.redismaintenance.operator.resource.ProgressReader;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Relocation;
@@ -29,7 +28,7 @@ final class PlacementWarning {
             throws KubernetesException {
         boolean ends = decision instanceof Decision.Act act
                 ? act.step() instanceof Step.DeleteSnapshot && act.reason() == Reason.CleaningUp
-                : decision.reason() == Reason.Restored && !ProgressReader.isReady(r.resource());
+                : decision.reason() == Reason.Restored && !r.request().isReady();
         if (!ends
                 || Intent.dryRun(r.resource())
                 || Intent.endsWithNamespace(r.resource())

@@ -38,6 +38,7 @@ import java.util.Set;
  * <li>A dry run asks the planner for all steps to the end ({@link Rehearsal}).</li>
  * <li>{@link EnterPlanner} or {@link LeavePlanner} decides. A requested snapshot is taken first ({@link SnapshotPlanner}).</li>
  * <li>A step that the settings do not allow is refused, and a step during a failover waits ({@link FailoverPacing}).</li>
+ * <li>A pod at rest is evicted if the maintenance of its worker asks for that ({@link RequestedEviction}).</li>
  * </ol>
  */
 final class PodDecider {
@@ -46,6 +47,7 @@ final class PodDecider {
     private final Situation situation;
     private final Optional<ManagingOperator> manager;
     private final OperatorSettings settings;
+    private final RequestedEviction eviction;
     private final Instant now;
 
     PodDecider(Wish wish, OperatorSettings settings) {
@@ -54,12 +56,15 @@ final class PodDecider {
         this.situation = wish.situation();
         this.manager = wish.manager();
         this.settings = settings;
+        this.eviction = new RequestedEviction(wish);
         this.now = wish.now();
     }
 
     PodDecision decide() {
         PodDecision planned = plan();
-        return planned.with(FieldAdvice.addTo(planned.decision(), asked));
+        Decision decision =
+                asked.wants() && !asked.dryRun() ? eviction.insteadOf(planned.decision()) : planned.decision();
+        return planned.with(FieldAdvice.addTo(decision, asked));
     }
 
     private PodDecision plan() {

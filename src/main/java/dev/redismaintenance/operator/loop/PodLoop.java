@@ -13,6 +13,7 @@ import dev.redismaintenance.operator.resource.ProgressReader;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Situation;
+import dev.redismaintenance.plan.machine.EvictionPlanner;
 import dev.redismaintenance.server.ServerException;
 import java.time.Duration;
 import java.util.Optional;
@@ -28,14 +29,16 @@ record PodLoop(
         LoopListener listener,
         Pace pace) {
 
-    ReconcileResult carryOut(Reconciliation r, PodPlan plan) throws KubernetesException {
+    ReconcileResult carryOut(Reconciliation r, PodPlan plan, PodEvictor evictor) throws KubernetesException {
         r.memory().deferrals().updateAndGet(count -> plan.deferred() ? count + 1 : 0);
         try {
             if (plan.deferred()) {
                 return defer(r, plan);
             }
-            return labelReportAndAct(
-                    r, plan.wish().isEmpty() ? plan : new WriteCheck(kubernetes).ofPod(r, staleClients.check(r, plan)));
+            if (EvictionPlanner.stepOf(plan.decision()).isPresent()) {
+                return evict(r, plan, evictor);
+            }
+            return labelReportAndAct(r, new WriteCheck(kubernetes).ofPod(r, staleClients.check(r, plan)));
         } catch (KubernetesException e) {
             e.unlessForbidden();
             return labelReportAndAct(r, PodPlan.refused(ErrorReporter.forbidden(e)));
@@ -54,9 +57,25 @@ record PodLoop(
         return plan;
     }
 
+    /** The webhook holds the operator's own eviction too, so the label comes first. */
+    private ReconcileResult evict(Reconciliation r, PodPlan plan, PodEvictor evictor) throws KubernetesException {
+        LeaseGuard.Admission admission = leases.admit(r, plan.decision());
+        if (admission.deferred().isPresent() || kubernetes.hasLaterGeneration(r.resource())) {
+            return admission.deferred().orElse(ReconcileResult.after(pace.afterStep()));
+        }
+        Optional<Decision> instead = Optional.of(admission.decision());
+        if (admission.decision() instanceof Decision.Act act) {
+            new DrainableLabeler(kubernetes).grant(r, plan);
+            instead = evictor.evict(r, plan.wish().orElseThrow(), act);
+        }
+        return instead.isPresent()
+                ? reportAndAct(r, plan.with(instead.get()))
+                : ReconcileResult.after(pace.afterStep());
+    }
+
     /** A release that has ended is withdrawn all the same. */
     private ReconcileResult defer(Reconciliation r, PodPlan plan) throws KubernetesException {
-        if (ProgressReader.releases(r.resource()) && plan.decision() instanceof Decision.Act act) {
+        if (r.request().releases() && plan.decision() instanceof Decision.Act act) {
             labelReportAndAct(r, plan.with(new Decision.Wait(act.reason(), act.message(), act.gates())));
         } else {
             new DrainableLabeler(kubernetes).withdrawUnlessGranted(r, plan);
@@ -64,13 +83,17 @@ record PodLoop(
         return ReconcileResult.after(pace.afterStep());
     }
 
-    private ReconcileResult labelReportAndAct(Reconciliation r, PodPlan decided) throws KubernetesException {
+    ReconcileResult labelReportAndAct(Reconciliation r, PodPlan decided) throws KubernetesException {
         DrainableLabeler labeler = new DrainableLabeler(kubernetes);
         if (decided.seen().isPresent()) {
             labeler.withdrawUnlessGranted(r, decided);
         } else {
             labeler.withdrawUnobserved(r);
         }
+        return reportAndAct(r, decided);
+    }
+
+    private ReconcileResult reportAndAct(Reconciliation r, PodPlan decided) throws KubernetesException {
         if (decided.details().stopMove()) {
             r.namespace().workers().stop(r.resource().getSpec().getPodName());
         }

@@ -11,7 +11,6 @@ import dev.redismaintenance.operator.observe.Observation;
 import dev.redismaintenance.operator.report.LostKeysReport;
 import dev.redismaintenance.operator.report.StatusReport;
 import dev.redismaintenance.operator.report.StatusWriter;
-import dev.redismaintenance.operator.resource.ProgressReader;
 import dev.redismaintenance.operator.resource.ProgressRecord;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Reason;
@@ -92,7 +91,7 @@ record PodReporter(Kubernetes kubernetes, LoopListener listener, Pace pace) {
 
     /** Returns whether {@code Ready} may stay while gossip spreads. It may not if the machine could hold a needed copy by now. */
     boolean viewsSettle(Reconciliation r, PodPlan plan, Phase phase) {
-        if (!ProgressReader.isReady(r.resource())
+        if (!r.request().isReady()
                 || plan.situation().hasLeft()
                 || plan.decision().reason() != Reason.WaitingForViews) {
             return false;

@@ -9,10 +9,11 @@ import java.time.Instant;
 import java.util.List;
 
 /** One resource in one pass. */
-record Reconciliation(Pass pass, NodeMaintenance resource, ResourceMemory memory) {
+record Reconciliation(Pass pass, NodeMaintenance resource, MaintenanceRequest request, ResourceMemory memory) {
     static Reconciliation of(Pass pass, NodeMaintenance resource) {
         ResourceMemory memory = pass.namespace().of(resource);
-        return new Reconciliation(pass, memory.namespaceDeletion().skipRestoreIfEnding(resource), memory);
+        NodeMaintenance effective = memory.namespaceDeletion().skipRestoreIfEnding(resource);
+        return new Reconciliation(pass, effective, MaintenanceRequest.of(effective, pass.all()), memory);
     }
 
     String name() {
@@ -34,9 +35,5 @@ record Reconciliation(Pass pass, NodeMaintenance resource, ResourceMemory memory
 
     Instant now() {
         return pass.now();
-    }
-
-    MaintenanceRequest request() {
-        return MaintenanceRequest.of(resource, all());
     }
 }

@@ -1,7 +1,6 @@
 package dev.redismaintenance.operator.loop;
 
 import dev.redismaintenance.operator.memory.PhaseTracker;
-import dev.redismaintenance.operator.resource.ProgressReader;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Situation;
@@ -16,7 +15,7 @@ final class StallDetector {
 
     /** The stored progress counts too, because an earlier process may have waited for longer than this one. */
     static boolean isStalled(Reconciliation r, PhaseTracker.Phase phase, Pace pace) {
-        boolean reported = ProgressReader.stalledBy(r.resource(), phase.reason());
+        boolean reported = r.request().isStalledBy(phase.reason());
         return standsStill(r, phase, pace) || (reported && !phase.advances(r.now()));
     }
 
@@ -28,6 +27,7 @@ final class StallDetector {
         return decision.reason() == Reason.WaitingForRelease
                 || decision.reason().postpones()
                 || decision.reason() == Reason.WaitingForClients
+                || decision.reason() == Reason.EvictingPods
                 || (decision.reason() == Reason.WaitingForTurn && !foreign);
     }
 }

@@ -139,7 +139,7 @@ public record StepRunner(Kubernetes kubernetes, Servers servers, OperatorMemory 
             if (!e.hungUp()) {
                 throw e;
             }
-            Optional<String> runId = seen.situation().view().member(node).flatMap(Member::report).map(NodeReport::runId);
+            Optional<String> runId = seen.situation().view().report(node).map(NodeReport::runId);
             seen.cluster().crashedServers().add(server, runId, now);
             throw new ServerException(e.kind(), e.getMessage()
                     + ". A server stops like that if it cannot write to its disk, and is then not asked again. Free space on the "

@@ -31,7 +31,7 @@ record WishReader(Kubernetes kubernetes, ReleaseSurvey survey, Pace pace) {
      * Returns empty if the pod is of another cluster than assumed. The memory of the resource then has the right one.
      */
     Optional<Wish> read(Reconciliation r, Observer.Round round) throws KubernetesException {
-        Observation seen = round.look(r.request(), !ProgressReader.isReady(r.resource()));
+        Observation seen = round.look(r.request(), !r.request().isReady());
         Optional<ClusterMemory> cluster = Optional.of(seen.cluster());
         if (!r.memory().cluster().getAndSet(cluster).equals(cluster)) {
             return Optional.empty();
@@ -54,7 +54,7 @@ record WishReader(Kubernetes kubernetes, ReleaseSurvey survey, Pace pace) {
     Optional<Wish> readHeld(Reconciliation r, String pod, ClusterMemory cluster, Observer.Round round)
             throws KubernetesException {
         Observation seen = survey.look(r.request(), pod, round);
-        if (seen.cluster() != cluster
+        if (!seen.cluster().equals(cluster)
                 && seen.situation().target().filter(node -> !node.isolated()).isPresent()) {
             return Optional.empty();
         }
@@ -120,7 +120,7 @@ record WishReader(Kubernetes kubernetes, ReleaseSurvey survey, Pace pace) {
         String pod = r.resource().getSpec().getPodName();
         try {
             boolean copies = !situation.remembered().repeatedCopies().isEmpty()
-                    || ProgressReader.stalledBy(r.resource(), Reason.CopyRestarts);
+                    || r.request().isStalledBy(Reason.CopyRestarts);
             return reverted.slots() || reverted.label() || copies
                     ? kubernetes.keeper(r.namespace().name(), pod)
                     : Optional.empty();

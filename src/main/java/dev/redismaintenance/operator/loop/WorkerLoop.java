@@ -14,6 +14,7 @@ import dev.redismaintenance.operator.resource.ProgressRecord.Fact;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Trouble;
+import dev.redismaintenance.plan.machine.EvictionPlanner;
 import dev.redismaintenance.plan.machine.WorkerPlanner;
 import dev.redismaintenance.plan.machine.WorkerPod;
 import dev.redismaintenance.plan.machine.WorkerSituation;
@@ -22,8 +23,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Reconciles a maintenance with {@code nodeName}, in a pass of its own: it observes, decides, acts and reports. It acts only on the cordon, on pods,
- * and on the NodeMaintenances of those pods, which do the rest.
+ * Reconciles a maintenance with {@code nodeName}, in a pass of its own: it observes, decides, acts and reports. It changes no pod
+ * and no server. It cordons the worker, asks the passes of the clusters for its pods, and sums their reports up.
  */
 record WorkerLoop(
         Kubernetes kubernetes,
@@ -54,7 +55,9 @@ record WorkerLoop(
             }
             Decision checked = new WriteCheck(kubernetes).ofWorker(r, seen, decided.get(0));
             HeldPods.of(kubernetes, r.request(), r.pass().requests()).forEach(pod -> result.wake(r.namespace().itemOf(pod)));
-            runner.noteGoingHome(r, seen, decided).forEach(result::wake);
+            if (new EvictionRequester(kubernetes).request(r, seen.situation(), decided)) {
+                seen.children().forEach(child -> result.wake(r.namespace().itemOf(child)));
+            }
             return carryOut(r, seen, checked.equals(decided.get(0)) ? decided : List.of(checked));
         } catch (KubernetesException e) {
             e.unlessForbidden();
@@ -63,7 +66,7 @@ record WorkerLoop(
     }
 
     private static boolean needsFreshFacts(Reconciliation r, Decision decision) {
-        return decision.changes() || (decision instanceof Decision.Done && !ProgressReader.isReady(r.resource()));
+        return decision.changes() || (decision instanceof Decision.Done && !r.request().isReady());
     }
 
     /** A pod that has started on the worker a moment ago must not be missed. */
@@ -103,8 +106,8 @@ record WorkerLoop(
     }
 
     /** Takes all steps among the decisions, and reports the first that was taken, or else the first decision. */
-    private ReconcileResult carryOut(Reconciliation r, WorkerObservation seen, List<Decision> decisions)
-            throws KubernetesException {
+    private ReconcileResult carryOut(Reconciliation r, WorkerObservation seen, List<Decision> wanted) throws KubernetesException {
+        List<Decision> decisions = wanted.stream().map(new EvictionPlanner(seen.situation())::meanwhile).toList();
         List<Decision.Act> acts = decisions.stream()
                 .filter(Decision.Act.class::isInstance)
                 .map(Decision.Act.class::cast)
@@ -116,8 +119,9 @@ record WorkerLoop(
         if (recount && decision instanceof Decision.Wait) {
             return ReconcileResult.after(pace.waiting());
         }
+        boolean awaitsPods = decision.reason() == Reason.EnteringNodes || !decisions.equals(wanted);
         // the pods that it waits for take the Lease in a moment, and the other operator process would begin their work too
-        if (acts.isEmpty() && (decision.reason() != Reason.EnteringNodes || seen.situation().standsStill())) {
+        if (acts.isEmpty() && (!awaitsPods || seen.situation().standsStill())) {
             r.lease().leave(r.name());
         }
         LeaseGuard.Admission admission = leases.admit(r, decision);

@@ -42,8 +42,7 @@ record WorkerReporter(
         NodeMaintenance resource = r.resource();
         StatusLimit limit = new StatusLimit(r, pace);
         WorkerSituation s = seen.situation();
-        boolean begun = !seen.children().isEmpty()
-                || s.cordon().filter(c -> c.heldFor(s.self())).isPresent();
+        boolean begun = !seen.children().isEmpty() || s.ours();
         boolean stalled = isStalled(r, seen, decided);
         if (!decided.changes()
                 && seen.children().stream().anyMatch(WorkerReporter::lagsBehindProgress)

@@ -4,7 +4,6 @@ import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.cluster.pod.Cordon;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
-import dev.redismaintenance.operator.memory.WorkItem;
 import dev.redismaintenance.operator.observe.Observation;
 import dev.redismaintenance.operator.observe.WorkerObservation;
 import dev.redismaintenance.operator.report.EventReason;
@@ -12,35 +11,26 @@ import dev.redismaintenance.operator.resource.Automatic;
 import dev.redismaintenance.operator.resource.CascadingDeletion;
 import dev.redismaintenance.operator.resource.Children;
 import dev.redismaintenance.operator.resource.EvictionNotes;
-import dev.redismaintenance.operator.resource.GoingHomeNotes;
 import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.EvictionRecord;
-import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Step;
-import dev.redismaintenance.plan.machine.PodLocation;
 import dev.redismaintenance.plan.machine.WorkerSituation;
 import dev.redismaintenance.server.ServerException;
 import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Carries out the steps of one reconciliation of a worker's maintenance. */
-record WorkerStepRunner(Kubernetes kubernetes, Supplier<PodEvictor> evictors, StepRunner podSteps) {
+record WorkerStepRunner(Kubernetes kubernetes, StepRunner podSteps) {
     private static final Logger LOG = LoggerFactory.getLogger(WorkerStepRunner.class);
 
     /**
-     * Returns each step or what happened instead, the most telling first. Returns none if the end has to go on without uncordoning.
+     * Returns the steps that were taken. Returns none if the end has to go on without uncordoning.
      *
      * @param beforeFailure gets the steps that were taken, if a later one fails
      */
@@ -48,77 +38,32 @@ record WorkerStepRunner(Kubernetes kubernetes, Supplier<PodEvictor> evictors, St
             Reconciliation r, List<Decision.Act> acts, WorkerObservation seen, Consumer<Decision> beforeFailure)
             throws KubernetesException {
         List<Decision> outcomes = new ArrayList<>();
-        PodEvictor evictor = evictors.get();
         try {
             for (Decision.Act act : acts) {
                 // the steps before may have taken so long that another process has the Lease
                 if (outcomes.isEmpty() || !act.changes() || r.lease().holdsFor(r.name())) {
-                    run(r, act, seen, evictor).ifPresent(outcomes::add);
+                    run(r, act, seen).ifPresent(outcomes::add);
                 }
             }
         } catch (KubernetesException e) {
             outcomes.stream().filter(Decision::changes).forEach(beforeFailure);
             throw e;
         }
-        outcomes.sort(Comparator.comparing((Decision d) -> !(d instanceof Decision.Act))
-                .thenComparing(d -> d instanceof Decision.Wait));
         return outcomes;
     }
 
-    private Optional<Decision> run(Reconciliation r, Decision.Act act, WorkerObservation seen, PodEvictor evictor)
+    private Optional<Decision> run(Reconciliation r, Decision.Act act, WorkerObservation seen)
             throws KubernetesException {
         try {
-            Decision outcome = act.step() instanceof Step.EvictPod evict
-                    ? evictor.evict(r, act, evict, seen.situation())
-                    : act(r, act, seen);
-            boolean stays = outcome instanceof Decision.Refuse && !Intent.wants(r.resource());
-            return Optional.of(stays ? endInPlace(r, act, seen, outcome.message()) : outcome);
+            return Optional.of(act(r, act, seen));
         } catch (KubernetesException e) {
-            // a step that the API server refuses must not keep pods from serving again
-            boolean refusedAtEnd = !Intent.wants(r.resource()) && e.forbidden();
-            if (refusedAtEnd && act.step() instanceof Step.UncordonNode) {
+            // a cordon that stays must not keep pods from serving again
+            if (!Intent.wants(r.resource()) && e.forbidden() && act.step() instanceof Step.UncordonNode) {
                 warnOfRemainingCordon(r.resource(), e);
                 return Optional.empty();
             }
-            if (refusedAtEnd && act.step() instanceof Step.EvictPod evict) {
-                LOG.warn("pod {} stays where it is: {}", evict.pod(), e.getMessage());
-                return Optional.of(endInPlace(r, act, seen, e.getMessage()));
-            }
             throw e;
         }
-    }
-
-    /** Stores which pods are to be closed for their return, and returns the clusters for which that is new. */
-    Set<WorkItem> noteGoingHome(Reconciliation r, WorkerObservation seen, List<Decision> decisions)
-            throws KubernetesException {
-        Set<String> wanted = decisions.stream()
-                .map(decision -> decision instanceof Decision.Act act
-                                && act.step() instanceof Step.EvictPod evict
-                                && evict.purpose() == EvictionRecord.Purpose.RETURN
-                        ? evict.uid()
-                        : "")
-                .filter(uid -> !uid.isEmpty())
-                .collect(Collectors.toCollection(TreeSet::new));
-        // the UID of a pod that has gone does no harm, and is not worth a write
-        Set<String> noted = new HashSet<>(GoingHomeNotes.of(r.resource()));
-        noted.retainAll(seen.situation().parts().stream()
-                .flatMap(part -> part.seat().stream())
-                .filter(pod -> !pod.terminating())
-                .map(PodLocation::uid)
-                .toList());
-        if (noted.equals(wanted) || r.lease().take(r.name()).isPresent()) {
-            return Set.of();
-        }
-        kubernetes.annotateMaintenance(r.resource(), GoingHomeNotes.ANNOTATION, String.join(",", wanted));
-        return seen.children().stream().map(r.namespace()::itemOf).collect(Collectors.toSet());
-    }
-
-    /** Ends the maintenance of a pod whose eviction is refused. */
-    private Decision endInPlace(Reconciliation r, Decision.Act eviction, WorkerObservation seen, String why)
-            throws KubernetesException {
-        String pod = ((Step.EvictPod) eviction.step()).pod();
-        String message = "pod " + pod + " returns to service where it is: " + why;
-        return act(r, new Decision.Act(new Step.EndPod(pod), Reason.LeavingNodes, message, eviction.gates()), seen);
     }
 
     private Decision act(Reconciliation r, Decision.Act act, WorkerObservation seen) throws KubernetesException {
@@ -137,7 +82,8 @@ record WorkerStepRunner(Kubernetes kubernetes, Supplier<PodEvictor> evictors, St
         } else if (step instanceof Step.EndPod end) {
             end(Children.ofPod(end.pod(), seen.children()), resource);
         } else if (step instanceof Step.GiveUp g) {
-            String notes = EvictionNotes.with(resource, g.pod(), g.uid(), EvictionRecord.Purpose.GIVEN_UP, r.now());
+            String notes = EvictionNotes.with(
+                    resource, List.of(new Step.EvictPod(g.pod(), g.uid(), EvictionRecord.Purpose.GIVEN_UP)), r.now());
             kubernetes.annotateMaintenance(resource, EvictionNotes.ANNOTATION, notes);
         } else {
             countSlots(r, step, seen);

@@ -41,7 +41,7 @@ record WriteCheck(Kubernetes kubernetes) {
         boolean begins = decided instanceof Decision.Act act
                 && (act.step() instanceof Step.CordonNode || act.step() instanceof Step.BeginPod)
                 && seen.children().isEmpty()
-                && !NeededWrites.holdsCordon(seen.situation());
+                && !seen.situation().ours();
         if (!begins && !plansToEnter(r.resource(), decided)) {
             return decided;
         }

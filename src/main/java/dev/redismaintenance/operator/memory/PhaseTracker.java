@@ -73,6 +73,11 @@ public final class PhaseTracker {
         return current.map(phase -> phase.waited(now)).orElse(Duration.ZERO);
     }
 
+    /** Returns for how long the decisions have had this reason. */
+    public Duration waitedFor(Reason reason, Instant now) {
+        return current.filter(phase -> phase.reason() == reason).isPresent() ? waited(now) : Duration.ZERO;
+    }
+
     /** Returns whether this process has decided nothing for the resource yet. */
     public boolean isNew() {
         return current.isEmpty();

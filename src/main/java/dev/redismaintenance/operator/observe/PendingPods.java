@@ -179,9 +179,8 @@ public final class PendingPods {
     private Optional<Found> withoutSlowClusters(
             Entering e, List<PodFacts> pods, ServerAnswers answers, Map<String, Observation> looks)
             throws KubernetesException {
-        List<PodFacts> here = pods.stream()
-                .filter(p -> e.isHere(p) && p.running() && p.ip().isPresent())
-                .toList();
+        List<PodFacts> here =
+                pods.stream().filter(p -> e.isHere(p) && p.canBeAsked()).toList();
         Collection<List<PodFacts>> workloads = here.stream()
                 .collect(Collectors.groupingBy(p -> p.reach().controller(), LinkedHashMap::new, Collectors.toList()))
                 .values();

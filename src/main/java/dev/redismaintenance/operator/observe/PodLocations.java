@@ -173,7 +173,7 @@ public final class PodLocations {
                 .map(Placement::podName)
                 .collect(Collectors.toSet());
         return children.stream()
-                .filter(child -> !withNewId.contains(child.getSpec().getPodName()))
+                .filter(child -> !withNewId.contains(child.getSpec().getPodName()) && !Intent.dryRun(child))
                 .filter(child -> podOf(child, pods)
                         .filter(pod -> !pod.volumes().isEmpty()
                                 && pod.reach().controller().isPresent())

@@ -19,6 +19,7 @@ import dev.redismaintenance.operator.resource.ProgressReader;
 import dev.redismaintenance.operator.resource.ProgressRecord;
 import dev.redismaintenance.operator.resource.ProgressRecord.Fact;
 import dev.redismaintenance.operator.resource.StatusQuote;
+import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Scope;
 import dev.redismaintenance.plan.Stage;
 import dev.redismaintenance.plan.machine.EvictionPolicy;
@@ -157,7 +158,7 @@ public final class WorkerObserver {
     private List<String> labelledPods(NodeMaintenance resource) throws KubernetesException {
         String worker = resource.getSpec().getNodeName();
         return kubernetes.pods(resource.getMetadata().getNamespace(), PodQuery.on(worker)).stream()
-                .filter(pod -> pod.closed() && pod.kubernetesNode().equals(Optional.of(worker)))
+                .filter(pod -> pod.closed() && pod.isOn(worker))
                 .map(PodFacts::name)
                 .toList();
     }
@@ -185,7 +186,10 @@ public final class WorkerObserver {
                 ProgressReader.of(child),
                 child.getMetadata().getDeletionTimestamp() != null,
                 told,
-                ProgressReader.record(child).stalledBy(),
+                ProgressReader.record(child)
+                        .stalledBy()
+                        .or(() ->
+                                Optional.of(Reason.BudgetRefuses).filter(any -> ProgressReader.is(child, Fact.BUDGET))),
                 StatusQuote.message(child),
                 Children.scope(child) == Scope.MOVE,
                 ProgressReader.is(child, Fact.SERVES),

@@ -67,9 +67,7 @@ public final class Automatic {
 
     /** Returns whether a person has deleted this automatic maintenance. */
     public static boolean declined(NodeMaintenance m) {
-        return is(m)
-                && m.getMetadata().getDeletionTimestamp() != null
-                && Intent.annotation(m, ENDED).isEmpty();
+        return is(m) && m.isMarkedForDeletion() && Intent.annotation(m, ENDED).isEmpty();
     }
 
     /** Returns the labels that the maintenances of the pods inherit from their owner. */

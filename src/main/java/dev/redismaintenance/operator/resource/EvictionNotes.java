@@ -4,6 +4,7 @@ import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.cluster.text.TimeText;
 import dev.redismaintenance.plan.EvictionRecord;
 import dev.redismaintenance.plan.EvictionRecord.Purpose;
+import dev.redismaintenance.plan.Step;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
@@ -24,43 +25,31 @@ public final class EvictionNotes {
     private EvictionNotes() {}
 
     public static List<EvictionRecord> read(NodeMaintenance resource, Instant now) {
-        return Arrays.stream(text(resource).split(","))
+        return read(text(resource), now);
+    }
+
+    public static List<EvictionRecord> read(String text, Instant now) {
+        return Arrays.stream(text.split(","))
                 .flatMap(entry -> parse(entry.strip().split("/"), now).stream())
                 .toList();
     }
 
-    /** Returns the annotation with this eviction added. A repeated request keeps the time of the first. */
-    public static String with(NodeMaintenance resource, String pod, String uid, Purpose purpose, Instant now) {
-        return with(text(resource), pod, uid, purpose, now);
-    }
-
-    /** Adds an entry to an annotation that is newer than the resource. */
-    public static String with(String before, String pod, String uid, Purpose purpose, Instant now) {
-        String prefix = prefix(pod, uid, purpose);
-        return Arrays.stream(before.split(",")).anyMatch(entry -> entry.startsWith(prefix))
-                ? before
-                : Stream.of(before, prefix + TimeText.of(now))
-                        .filter(entry -> !entry.isEmpty())
-                        .collect(Collectors.joining(","));
-    }
-
-    /** Returns the annotation with this eviction at the present time. */
-    public static String renewed(String before, String pod, String uid, Purpose purpose, Instant now) {
-        String others = Arrays.stream(before.split(","))
-                .filter(entry -> !entry.startsWith(prefix(pod, uid, purpose)))
+    /** Returns the annotation with these evictions at the present time. */
+    public static String with(NodeMaintenance resource, List<Step.EvictPod> evictions, Instant now) {
+        List<String> prefixes = evictions.stream()
+                .map(e -> e.purpose() + "/" + e.pod() + "/" + e.uid() + "/")
+                .toList();
+        Stream<String> others = Arrays.stream(text(resource).split(","))
+                .filter(entry -> !entry.isEmpty() && prefixes.stream().noneMatch(entry::startsWith));
+        return Stream.concat(others, prefixes.stream().map(prefix -> prefix + TimeText.of(now)))
                 .collect(Collectors.joining(","));
-        return with(others, pod, uid, purpose, now);
-    }
-
-    private static String prefix(String pod, String uid, Purpose purpose) {
-        return purpose + "/" + pod + "/" + uid + "/";
     }
 
     public static String text(NodeMaintenance resource) {
         return Intent.annotation(resource, ANNOTATION).orElse("");
     }
 
-    /** Parses one entry. An entry that a person has made unreadable is ignored. */
+    /** Parses one entry. An entry that a person has made unreadable is ignored, and so is a purpose of an earlier version. */
     private static Optional<EvictionRecord> parse(String[] parts, Instant now) {
         if (parts.length != PARTS) {
             return Optional.empty();

@@ -69,6 +69,7 @@ public record MaintenanceRequest(
      * @param holds other requests have to respect it
      * @param byEarlierVersion a version has worked on it that kept nodes from promotion
      * @param goingHome the UIDs of the pods that a worker wants to evict for their return
+     * @param evictions the {@link EvictionNotes} of a worker
      */
     public record State(
             Optional<Long> generation,
@@ -77,11 +78,20 @@ public record MaintenanceRequest(
             boolean holds,
             ProgressRecord progress,
             Set<String> goingHome,
+            String evictions,
             Optional<ServerRun> run,
             boolean byEarlierVersion) {
 
         private static final State UNSAVED = new State(
-                Optional.empty(), false, Stage.ENTERING, true, ProgressRecord.NONE, Set.of(), Optional.empty(), false);
+                Optional.empty(),
+                false,
+                Stage.ENTERING,
+                true,
+                ProgressRecord.NONE,
+                Set.of(),
+                "",
+                Optional.empty(),
+                false);
     }
 
     /** Reads all NodeMaintenances of a namespace. */
@@ -127,6 +137,7 @@ public record MaintenanceRequest(
                         ProgressReader.holds(m),
                         ProgressReader.record(m),
                         GoingHomeNotes.of(m),
+                        EvictionNotes.text(m),
                         RunNotes.of(m),
                         EarlierStatus.mayHaveForbiddenPromotion(m)));
     }
@@ -169,8 +180,8 @@ public record MaintenanceRequest(
         NodeMaintenanceSpec off = Serialization.clone(asked);
         off.setMode(Mode.Off);
         off.setDryRun(true);
-        State ending =
-                new State(state.generation(), false, Stage.RETURNING, false, progress(), Set.of(), state.run(), false);
+        State ending = new State(
+                state.generation(), false, Stage.RETURNING, false, progress(), Set.of(), "", state.run(), false);
         return new MaintenanceRequest(namespace, name, uid, created, off, origin, owner, ending);
     }
 

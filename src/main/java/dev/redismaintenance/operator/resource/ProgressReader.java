@@ -65,17 +65,6 @@ public final class ProgressReader {
         return snapshot(m).isPresent();
     }
 
-    /** Returns whether the resource has what its present spec asks for: it is in maintenance, or restored. */
-    public static boolean isReady(NodeMaintenance m) {
-        Stage stage = of(m);
-        return (stage == Stage.RELEASED || stage == Stage.ENDED) && !m.isMarkedForDeletion();
-    }
-
-    /** Returns whether the worker is released. That counts for an earlier spec too, because somebody may have read the status. */
-    public static boolean releases(NodeMaintenance m) {
-        return Intent.wants(m) && record(m).stage() == Stage.RELEASED;
-    }
-
     /** Returns whether other maintenances must respect this one: it is not given up, and a dry run counts only if it had begun. */
     public static boolean holds(NodeMaintenance m) {
         return Intent.wants(m) && (!m.getSpec().isDryRun() || hasBegun(m)) && !givenUp(m);

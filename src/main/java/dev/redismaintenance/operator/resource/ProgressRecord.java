@@ -35,6 +35,8 @@ public record ProgressRecord(
         REPLICA,
         /** A failover may have been requested. */
         FAILOVER,
+        /** A PodDisruptionBudget refuses the eviction of the pod. */
+        BUDGET,
         /** The node is restored, or stays as it is on purpose. Only the label and the snapshot may be left. */
         RESTORED,
         /** A pod of the worker has begun, or the worker was released. */

@@ -12,11 +12,13 @@ import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Stage;
 import dev.redismaintenance.plan.Step;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
- * Decides when a pod of a Kubernetes Node is evicted, and what follows. A pod is evicted only once it serves nothing.
+ * Decides which pods of a worker are to be evicted, and what follows. The pass of a pod's cluster evicts it once it serves nothing.
  *
  * <ol>
  * <li>While entering, a pod is evicted if its shard has no copy outside the worker. It returns to service on another worker, and then the
@@ -26,11 +28,81 @@ import java.util.Optional;
  * <li>While leaving, a pod that runs elsewhere is evicted once, so that the scheduler can put it back.</li>
  * </ol>
  */
-final class EvictionPlanner {
+public final class EvictionPlanner {
     private final WorkerSituation s;
 
-    EvictionPlanner(WorkerSituation situation) {
+    public EvictionPlanner(WorkerSituation situation) {
         this.s = situation;
+    }
+
+    public static Optional<Step.EvictPod> stepOf(Decision decision) {
+        return decision instanceof Decision.Act act && act.step() instanceof Step.EvictPod step
+                ? Optional.of(step)
+                : Optional.empty();
+    }
+
+    /**
+     * Returns the evictions to note now: those whose pod is closed. A note is renewed while its pod has not gone, so that the wait does not
+     * use up the time that the recreated pod has to start. The time of a move that is left to the drain has to stay.
+     */
+    public List<Step.EvictPod> toNote(List<Step.EvictPod> wanted) {
+        Stream<Step.EvictPod> first = wanted.stream()
+                .filter(step -> isClosed(part(step))
+                        && s.evicting().asked().stream()
+                                .noneMatch(e -> stepOf(e).equals(step)));
+        Stream<Step.EvictPod> renewed = s.evicting().asked().stream()
+                .filter(e -> e.age().compareTo(EvictionPolicy.BUDGET_TIME) >= 0
+                        && !(s.automatic() && e.purpose() == Purpose.MOVE))
+                .filter(e -> wanted.contains(stepOf(e))
+                        || s.parts().stream().anyMatch(p -> p.awaitsBudget() && stillExists(p, e)))
+                .map(EvictionPlanner::stepOf);
+        return Stream.concat(first, renewed).toList();
+    }
+
+    /** The pass of the pod's cluster carries an eviction out. Returns what the worker reports or does meanwhile. */
+    public Decision meanwhile(Decision wanted) {
+        Optional<Step.EvictPod> step = stepOf(wanted);
+        if (step.isEmpty()) {
+            return wanted;
+        }
+        WorkerPod p = part(step.get());
+        if (!isClosed(p)) {
+            return Decisions.wait(
+                    Reason.EvictingPods,
+                    p.away()
+                            ? "pod " + p.pod()
+                                    + " is evicted for its return when no other pod of its cluster is to leave"
+                            : "pod " + p.pod() + " is not evicted yet: " + p.message());
+        }
+        if (p.awaitsBudget()) {
+            return Decisions.wait(Reason.BudgetRefuses, p.message());
+        }
+        boolean leftToDrain = step.get().purpose() == Purpose.MOVE
+                && request(p, Purpose.MOVE)
+                        .map(e -> EvictionPolicy.isLeftToDrain(e, s.automatic()))
+                        .orElse(s.automatic());
+        return Decisions.wait(
+                Reason.EvictingPods,
+                leftToDrain
+                        ? "pod " + p.pod()
+                                + " serves nothing and must move to another worker first. If no drain evicts it within "
+                                + DRAIN_TIME.toSeconds() + " s, the operator does"
+                        : wanted.message());
+    }
+
+    private static Step.EvictPod stepOf(EvictionRecord note) {
+        return new Step.EvictPod(note.pod(), note.uid(), note.purpose());
+    }
+
+    private WorkerPod part(Step.EvictPod step) {
+        return s.parts().stream()
+                .filter(p -> p.pod().equals(step.pod()) && !p.ending())
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private static boolean isClosed(WorkerPod p) {
+        return p.stage().servesNothing() && !p.away();
     }
 
     /** Returns the next step for a pod that has to move first, or empty while its own maintenance is on its way. */
@@ -40,9 +112,6 @@ final class EvictionPlanner {
         boolean moved =
                 asked.isPresent() ? !stillExists(p, asked.get()) : p.seat().isPresent() && !isHere(p);
         if (!moved) {
-            if (p.stage() == Stage.VACATED && isLeftToDrain(p, asked)) {
-                return Optional.of(EvictionPolicy.waitForDrain(p.pod()));
-            }
             return p.stage() == Stage.VACATED
                     ? evict(
                             p,
@@ -62,12 +131,6 @@ final class EvictionPlanner {
         return Optional.of(awaitStart(p, asked));
     }
 
-    private boolean isLeftToDrain(WorkerPod p, Optional<EvictionRecord> asked) {
-        return s.automatic()
-                && p.seat().filter(PodLocation::terminating).isEmpty()
-                && asked.filter(e -> e.age().compareTo(DRAIN_TIME) < 0).isPresent();
-    }
-
     private Decision awaitStart(WorkerPod p, Optional<EvictionRecord> asked) {
         Optional<String> cause = unreadyCause(p);
         String message = "pod " + p.pod() + " was evicted and is not ready on another worker yet"
@@ -76,7 +139,8 @@ final class EvictionPlanner {
         Duration newNodeTime = s.evicting().newNodeTime();
         // a pod on a new Node may fail its first image pull, so giving up waits for the whole time, and only a report
         // does not
-        Duration limit = s.automatic() && scheduled ? START_TIMEOUT : longer(START_TIMEOUT, newNodeTime);
+        Duration limit =
+                s.automatic() && scheduled ? START_TIMEOUT : Collections.max(List.of(START_TIMEOUT, newNodeTime));
         Duration timeout = s.automatic() ? limit.plus(DRAIN_TIME) : limit;
         if (cause.isEmpty()
                 || asked.filter(e -> e.age().compareTo(timeout) >= 0).isEmpty()) {
@@ -95,10 +159,6 @@ final class EvictionPlanner {
                 scheduled ? Reason.NotReadyElsewhere : Reason.NoOtherMachine,
                 message + ". " + fix + ", or end the drain of " + s.kubernetesNode()
                         + ". The maintenance continues when the pod is ready");
-    }
-
-    private static Duration longer(Duration one, Duration other) {
-        return one.compareTo(other) >= 0 ? one : other;
     }
 
     /** Undoes the maintenance after a moved pod did not become ready, so that the cluster is no worse off than before. */
@@ -153,7 +213,7 @@ final class EvictionPlanner {
 
     List<Decision> evictAll() {
         return s.parts().stream()
-                .filter(p -> isHere(p) && s.evicting().empties(p.pod()) && !wasEvicted(p, Purpose.EMPTY))
+                .filter(p -> isHere(p) && !p.ending() && s.evicting().empties(p.pod()) && !wasEvicted(p, Purpose.EMPTY))
                 .flatMap(p -> evict(
                         p, Purpose.EMPTY, "it is in maintenance, and all pods must leave worker " + s.kubernetesNode())
                         .stream())
@@ -190,6 +250,12 @@ final class EvictionPlanner {
             return s.evicting().awaitsHome()
                     ? Optional.of(Decisions.wait(Reason.WaitingToReturn, message))
                     : Optional.empty();
+        }
+        if (p.stage().stalled()) {
+            return Optional.of(Decisions.act(
+                    new Step.EndPod(p.pod()),
+                    Reason.LeavingNodes,
+                    "pod " + p.pod() + " returns to service where it is: " + p.message()));
         }
         return evict(p, Purpose.RETURN, "it can return to worker " + s.kubernetesNode() + "; it ran there before");
     }
@@ -234,6 +300,13 @@ final class EvictionPlanner {
 
     private static boolean isReady(WorkerPod p) {
         return p.seat().filter(PodLocation::ready).isPresent();
+    }
+
+    /** Returns whether the pod's own maintenance is evicting it, because the worker is to be emptied. */
+    boolean isEmptying(WorkerPod p) {
+        return request(p, Purpose.EMPTY)
+                .filter(e -> s.evicting().always() && stillExists(p, e))
+                .isPresent();
     }
 
     private static Optional<String> unreadyCause(WorkerPod p) {

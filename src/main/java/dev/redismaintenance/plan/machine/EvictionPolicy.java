@@ -1,9 +1,6 @@
 package dev.redismaintenance.plan.machine;
 
-import dev.redismaintenance.plan.Decision;
-import dev.redismaintenance.plan.Decisions;
 import dev.redismaintenance.plan.EvictionRecord;
-import dev.redismaintenance.plan.Reason;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -39,19 +36,18 @@ public record EvictionPolicy(
      */
     public static final Duration DRAIN_TIME = Duration.ofSeconds(25);
 
+    /** How long a PodDisruptionBudget may refuse an eviction before that counts as lasting. */
+    public static final Duration BUDGET_TIME = Duration.ofSeconds(10);
+
     public EvictionPolicy {
         unowned = Set.copyOf(unowned);
         asked = List.copyOf(asked);
         returning = Set.copyOf(returning);
     }
 
-    /** Returns the decision during {@link #DRAIN_TIME}. */
-    public static Decision waitForDrain(String pod) {
-        return Decisions.wait(
-                Reason.EvictingPods,
-                "pod " + pod
-                        + " serves nothing and must move to another worker first. If no drain evicts it within "
-                        + DRAIN_TIME.toSeconds() + " s, the operator does");
+    /** Returns whether the eviction of a pod that must move is still left to the drain. */
+    public static boolean isLeftToDrain(EvictionRecord move, boolean automatic) {
+        return automatic && move.age().compareTo(DRAIN_TIME) < 0;
     }
 
     /** Returns whether the pod is evicted once all pods are in maintenance. */

@@ -448,6 +448,7 @@ public final class WorkerPlanner {
     private Optional<Decision> awaitRelease() {
         return s.parts().stream()
                 .filter(p -> p.stage() == Stage.VACATED && !p.hasLeft(s.kubernetesNode()))
+                .filter(p -> !new EvictionPlanner(s).isEmptying(p))
                 .findFirst()
                 .map(p -> s.standsStill()
                         ? Decisions.refuse(Reason.NoLongerSafe, turn(p, p.message()))
@@ -516,11 +517,9 @@ public final class WorkerPlanner {
     }
 
     private String ignored() {
-        String more = s.ignored().size() > NAMED ? " and " + (s.ignored().size() - NAMED) + " more" : "";
         return s.ignored().isEmpty()
                 ? ""
-                : "; ignored, because they are not cluster nodes: "
-                        + s.ignored().stream().sorted().limit(NAMED).collect(Collectors.joining(", ")) + more;
+                : "; ignored, because they are not cluster nodes: " + Plural.some(s.ignored(), NAMED);
     }
 
     private Optional<Decision> uncordon() {

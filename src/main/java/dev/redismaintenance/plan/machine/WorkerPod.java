@@ -10,7 +10,7 @@ import java.util.Optional;
  * @param stage   how far its own NodeMaintenance is
  * @param ending  that NodeMaintenance is being deleted
  * @param told    that NodeMaintenance says what the request says now
- * @param reason  why it is stalled
+ * @param reason  why it is stalled, or why its eviction waits
  * @param message that of its condition Ready, to be quoted
  * @param moves   it is to serve on another worker
  * @param away    it has run on another worker as an ordinary node
@@ -35,6 +35,10 @@ public record WorkerPod(
         return begun()
                 && !moves
                 && seat.flatMap(PodLocation::machine).filter(worker::equals).isEmpty();
+    }
+
+    boolean awaitsBudget() {
+        return reason.equals(Optional.of(Reason.BudgetRefuses));
     }
 
     public boolean begun() {

@@ -63,7 +63,7 @@ public record WorkerSituation(String kubernetesNode, String self, Optional<Cordo
         return closed || parts.stream().anyMatch(WorkerPod::begun);
     }
 
-    boolean ours() {
+    public boolean ours() {
         return cordon.filter(c -> c.heldFor(self)).isPresent();
     }
 }

@@ -73,7 +73,7 @@ class RequestOrderTest {
                 spec,
                 new Origin(true, Optional.of(LeaveRequest.Kind.Drain), Scope.PART, 1, false, Overrides.NONE),
                 owner,
-                new State(Optional.of(1L), false, stage, true, progress, Set.of(), Optional.empty(), false));
+                new State(Optional.of(1L), false, stage, true, progress, Set.of(), "", Optional.empty(), false));
     }
 
     private static PodFacts pod(MaintenanceRequest m, String worker, boolean closed) {

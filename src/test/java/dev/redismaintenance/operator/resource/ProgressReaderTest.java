@@ -12,6 +12,7 @@ import dev.redismaintenance.operator.simulation.world.World;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Stage;
 import io.fabric8.kubernetes.client.utils.Serialization;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -47,7 +48,7 @@ class ProgressReaderTest {
         changed.getStatus().getConditions().forEach(condition -> condition.setReason(Reason.WaitingForTurn.name()));
         assertEquals(Stage.RELEASED, ProgressReader.of(changed));
         changed.setStatus(null);
-        assertTrue(ProgressReader.releases(changed));
+        assertTrue(MaintenanceRequest.of(changed, List.of()).releases());
     }
 
     @Test
@@ -71,7 +72,7 @@ class ProgressReaderTest {
         String older =
                 ProgressText.write(released, entering, world.clock().instant().minusSeconds(60));
         released.getMetadata().setAnnotations(Map.of(NodeMaintenance.PROGRESS, older));
-        assertTrue(ProgressReader.releases(released));
+        assertTrue(MaintenanceRequest.of(released, List.of()).releases());
     }
 
     @Test

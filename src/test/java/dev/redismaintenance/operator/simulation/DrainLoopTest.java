@@ -9,6 +9,7 @@ import dev.redismaintenance.memory.Timing;
 import dev.redismaintenance.memory.Topology;
 import dev.redismaintenance.operator.drains.Disruption;
 import dev.redismaintenance.operator.observe.RequestOrder;
+import dev.redismaintenance.operator.resource.Children;
 import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.operator.resource.ProgressReader;
 import dev.redismaintenance.operator.resource.ProgressRecord;
@@ -197,7 +198,10 @@ class DrainLoopTest {
                         && evict.purpose() == EvictionRecord.Purpose.RETURN) {
                     assertEquals(
                             homes.get(evict.pod()),
-                            resource.getSpec().getNodeName(),
+                            Children.owner(resource, namespace.kubernetes.maintenances(InMemoryKubernetes.NAMESPACE))
+                                    .orElseThrow()
+                                    .getSpec()
+                                    .getNodeName(),
                             () -> act.message() + "\n" + namespace);
                 }
             });

@@ -273,7 +273,8 @@ class OwnEvictionsTest {
         startSpread();
         scheduler.budget(0);
         apply(world, spec -> spec.setEvictPods(EvictPods.Always));
-        untilReason(Reason.BudgetRefuses);
+        until("refused", () -> world.ready(NAME + "-cache-0").equals("False BudgetRefuses"));
+
         assertEquals(10, until("first", () -> deletions.size() == 1));
         assertTrue(until("second", () -> deletions.size() == 2) > 1);
     }

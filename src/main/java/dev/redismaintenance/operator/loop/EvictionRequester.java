@@ -1,0 +1,52 @@
+package dev.redismaintenance.operator.loop;
+
+import dev.redismaintenance.kubernetes.Kubernetes;
+import dev.redismaintenance.kubernetes.KubernetesException;
+import dev.redismaintenance.operator.resource.EvictionNotes;
+import dev.redismaintenance.operator.resource.GoingHomeNotes;
+import dev.redismaintenance.plan.Decision;
+import dev.redismaintenance.plan.EvictionRecord.Purpose;
+import dev.redismaintenance.plan.Step;
+import dev.redismaintenance.plan.machine.EvictionPlanner;
+import dev.redismaintenance.plan.machine.PodLocation;
+import dev.redismaintenance.plan.machine.WorkerSituation;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/** Asks the passes of the clusters for the evictions that the maintenance of a worker wants. It writes them to two of its annotations. */
+record EvictionRequester(Kubernetes kubernetes) {
+
+    /** Returns whether a request has changed, so that the passes have work. */
+    boolean request(Reconciliation r, WorkerSituation s, List<Decision> decisions) throws KubernetesException {
+        List<Step.EvictPod> wanted = decisions.stream()
+                .flatMap(decision -> EvictionPlanner.stepOf(decision).stream())
+                .toList();
+        Set<String> goingHome = wanted.stream()
+                .filter(step -> step.purpose() == Purpose.RETURN)
+                .map(Step.EvictPod::uid)
+                .collect(Collectors.toCollection(TreeSet::new));
+        // the UID of a pod that has gone does no harm, and is not worth a write
+        Set<String> noted = new HashSet<>(GoingHomeNotes.of(r.resource()));
+        noted.retainAll(s.parts().stream()
+                .flatMap(part -> part.seat().stream())
+                .filter(pod -> !pod.terminating())
+                .map(PodLocation::uid)
+                .toList());
+        List<Step.EvictPod> due = new EvictionPlanner(s).toNote(wanted);
+        if ((noted.equals(goingHome) && due.isEmpty())
+                || r.lease().take(r.name()).isPresent()) {
+            return false;
+        }
+        if (!noted.equals(goingHome)) {
+            kubernetes.annotateMaintenance(r.resource(), GoingHomeNotes.ANNOTATION, String.join(",", goingHome));
+        }
+        if (!due.isEmpty()) {
+            kubernetes.annotateMaintenance(
+                    r.resource(), EvictionNotes.ANNOTATION, EvictionNotes.with(r.resource(), due, r.now()));
+        }
+        return true;
+    }
+}

@@ -1,0 +1,106 @@
+package dev.redismaintenance.operator.loop;
+
+import dev.redismaintenance.api.EvictPods;
+import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.operator.resource.EvictionNotes;
+import dev.redismaintenance.operator.resource.MaintenanceRequest;
+import dev.redismaintenance.plan.Decision;
+import dev.redismaintenance.plan.EvictionRecord;
+import dev.redismaintenance.plan.EvictionRecord.Purpose;
+import dev.redismaintenance.plan.Reason;
+import dev.redismaintenance.plan.Request;
+import dev.redismaintenance.plan.Scope;
+import dev.redismaintenance.plan.Situation;
+import dev.redismaintenance.plan.Step;
+import dev.redismaintenance.plan.machine.EvictionPolicy;
+import dev.redismaintenance.plan.pod.EnterPlanner;
+import dev.redismaintenance.plan.pod.ReadyCheck;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Decides whether a pod is evicted now. The maintenance of its worker asks for that in its {@link EvictionNotes}. This is a pure function.
+ */
+record RequestedEviction(Wish wish) {
+
+    /** Returns the eviction in place of a decision to rest, if the pod may stop while its worker stays. */
+    Decision insteadOf(Decision decided) {
+        Situation s = wish.situation();
+        boolean rests = decided.reason() == Reason.InMaintenance || decided.reason() == Reason.WaitingForRelease;
+        Optional<EvictionRecord> due =
+                notes().stream().filter(note -> isOfPod(note) && isDue(note)).findFirst();
+        if (!rests || s.servesElsewhere() || due.isEmpty()) {
+            return decided;
+        }
+        Request move = wish.seen().request(wish.now()).in(Scope.MOVE);
+        Decision alone = ReadyCheck.apply(EnterPlanner.decide(s, move), s, move);
+        if (alone.reason() != Reason.WaitingForRelease) {
+            return alone.holds() ? alone : decided;
+        }
+        EvictionRecord note = due.get();
+        String why =
+                switch (note.purpose()) {
+                    case RETURN -> "it can return to worker %s; it ran there before";
+                    case MOVE ->
+                        "it serves nothing and must move to another worker, because its shard has no copy outside %s";
+                    default -> "it is in maintenance, and all pods must leave worker %s";
+                };
+        return new Decision.Act(
+                new Step.EvictPod(note.pod(), note.uid(), note.purpose()),
+                alone.reason(),
+                "evicting pod " + note.pod() + ": "
+                        + why.formatted(wish.asked().worker().orElseThrow()),
+                alone.gates());
+    }
+
+    /** Returns whether another pod of the worker was evicted for the same purpose, and may soon count for its budget again. */
+    boolean awaitsStart(Purpose purpose) {
+        return notes().stream()
+                .filter(note -> note.purpose() == purpose && !isOfPod(note))
+                .anyMatch(note -> {
+                    Optional<PodFacts> pod =
+                            Optional.ofNullable(wish.seen().pods().get(note.pod()));
+                    // a pod that fits on no other worker does not start, and the budget would refuse for ever
+                    boolean unscheduled = purpose == Purpose.EMPTY
+                            && pod.filter(p -> p.kubernetesNode().isEmpty()).isPresent();
+                    return pod.filter(p -> !p.terminating()
+                                            && (p.ready() || p.uid().equals(note.uid())))
+                                    .isEmpty()
+                            && note.age()
+                                            .compareTo(
+                                                    unscheduled
+                                                            ? EvictionPolicy.BUDGET_TIME
+                                                            : EvictionPolicy.START_TIMEOUT)
+                                    < 0;
+                });
+    }
+
+    private List<EvictionRecord> notes() {
+        return wish.asked()
+                .owner()
+                .map(worker -> EvictionNotes.read(worker.state().evictions(), wish.now()))
+                .orElse(List.of());
+    }
+
+    private boolean isOfPod(EvictionRecord note) {
+        return wish.situation()
+                .pod()
+                .filter(pod -> pod.uid().equals(note.uid()) && !pod.terminating())
+                .isPresent();
+    }
+
+    /** A note stays after the worker's maintenance has changed its mind. */
+    private boolean isDue(EvictionRecord note) {
+        MaintenanceRequest worker = wish.asked().root();
+        boolean enters = worker.wants()
+                && !worker.dryRun()
+                && notes().stream().noneMatch(other -> other.purpose() == Purpose.GIVEN_UP);
+        return switch (note.purpose()) {
+            case RETURN -> worker.state().goingHome().contains(note.uid());
+            case EMPTY -> enters && worker.spec().getEvictPods() == EvictPods.Always;
+            case MOVE ->
+                enters && wish.asked().scope() == Scope.MOVE && !EvictionPolicy.isLeftToDrain(note, worker.automatic());
+            case GIVEN_UP -> false;
+        };
+    }
+}
