@@ -139,6 +139,8 @@ final class Spares {
                 .filter(r -> !r.id().equals(m.id()) && r.inSync() && !r.failing() && !gone.contains(r.id())).toList();
         Optional<Member> left = view.member(itsPrimary);
         boolean heir = others.stream()
+                // an heir on the same worker, or one that another maintenance moves, is enough only to avoid a migration
+                .filter(r -> takesOver || (left.filter(r::onMachineOf).isEmpty() && !lent.contains(r.id())))
                 .anyMatch(r -> TakeoverChecks.cannotWrite(r).isEmpty()
                         && left.filter(p -> TakeoverChecks.promotionDisabled(r, p)).isEmpty());
         int demanded = left.flatMap(Member::report).flatMap(r -> r.setting(Setting.MIN_REPLICAS_TO_WRITE)).map(Integer::parseInt).orElse(0);

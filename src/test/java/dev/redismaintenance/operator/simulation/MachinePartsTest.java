@@ -126,18 +126,18 @@ class MachinePartsTest {
         World large = new World(Topology.of(3, 2, 0).onMachine(NODE, "cache-4"));
         MaintenanceLoop loop = large.operator();
         enter(large, loop);
-        large.pods.delete("cache-8");
+        large.pods.delete("cache-5");
         for (int i = 0; i < 10; i++) {
             large.pass();
         }
-        large.cluster.personForgets("cache-8");
+        large.cluster.personForgets("cache-5");
         applyNode(large, "patch", NODE, spec -> spec.setMode(Mode.Off));
         large.untilReady(loop, "patch", Reason.Restored);
         assertEquals("True WithDifferences", large.condition("patch", ConditionType.Restored).orElseThrow());
         for (String pod : List.of("cache-0", "cache-4")) {
             assertTrue(large.message("patch").contains("pod " + pod + ": " + Finding.WithDifferences.sentence()), large.message("patch"));
         }
-        assertTrue(large.message("patch").contains("cache-8 is no longer a member"), large.message("patch"));
+        assertTrue(large.message("patch").contains("cache-5 is no longer a member"), large.message("patch"));
         assertEquals(List.of("patch"), large.kubernetes.names());
     }
 
