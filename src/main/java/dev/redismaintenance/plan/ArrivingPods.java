@@ -24,10 +24,9 @@ public record ArrivingPods(Situation s) {
         return s.peers().stream()
                 .filter(peer -> isArriving(peer) && !peer.node().equals(Optional.of(primary.id())))
                 .filter(peer -> member(peer)
-                        .flatMap(Member::primary)
-                        .filter(id -> !id.equals(primary.id()))
+                        .flatMap(node -> s.view().primaryOf(node.id()))
+                        .filter(other -> other.voter() && !other.id().equals(primary.id()))
                         .isEmpty())
-                .filter(peer -> member(peer).filter(Member::voter).isEmpty())
                 .findFirst();
     }
 

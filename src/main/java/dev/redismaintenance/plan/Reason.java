@@ -231,10 +231,10 @@ public enum Reason {
             "The node must hand over its primary role, and no replica or spare node on an available worker can take it.",
             "Add a replica or an empty node on another worker, or remove demoteNode: true so that the slots may move."),
     ReplicaAway(Hold.SHARD,
-            "The replica that could take over is in another maintenance, or its pod waits for a drained worker. The operator waits for "
-                    + "it, because a slot migration is slower and can lose keys.",
-            "End the other maintenance, or uncordon the drained worker when it is ready. The maintenance continues automatically. To "
-                    + "move the slots instead, set demoteNode: false."),
+            "The replica that could take over is in another maintenance, waits for a drained worker, or shares the primary's worker. "
+                    + "The operator waits for it, because a slot migration is slower and can lose keys.",
+            "End the other maintenance, uncordon the drained worker when it is ready, or move the replica's pod. The maintenance "
+                    + "continues automatically. To move the slots instead, set demoteNode: false."),
     ReplicaNotJoined(Hold.SHARD,
             "The replica that could take over has lost its data. An empty server runs outside the cluster in its place.",
             "Join that server with the commands in the message. To move the slots instead, set demoteNode: false."),

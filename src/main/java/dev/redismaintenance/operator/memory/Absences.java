@@ -3,6 +3,7 @@ package dev.redismaintenance.operator.memory;
 import dev.redismaintenance.cluster.NodeId;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -14,6 +15,7 @@ public final class Absences {
     private static final Duration LONGEST_GAP = Duration.ofMinutes(1);
 
     private final Duration initial;
+    private final Map<NodeId, Absences> byPrimary = new HashMap<>();
     private Map<NodeId, Duration> absent = Map.of();
     private Instant observed = Instant.EPOCH;
 
@@ -26,6 +28,16 @@ public final class Absences {
         this.initial = initial;
     }
 
+    /** Returns the times for which this primary has waited for its own copies. Only its maintenance knows what keeps them away. */
+    public synchronized Absences awaitedBy(NodeId primary, Instant now) {
+        byPrimary.values().removeIf(times -> times.isOutdated(now));
+        return byPrimary.computeIfAbsent(primary, id -> new Absences(initial));
+    }
+
+    private synchronized boolean isOutdated(Instant now) {
+        return Duration.between(observed, now).compareTo(LONGEST_GAP) > 0;
+    }
+
     /**
      * Returns the time of each absent server.
      *
@@ -35,7 +47,7 @@ public final class Absences {
         // the maintenance of a worker observes beside those of its pods, so its time may be behind
         Instant latest = now.isAfter(observed) ? now : observed;
         Duration gap = Duration.between(observed, latest);
-        Map<NodeId, Duration> before = gap.compareTo(LONGEST_GAP) > 0 ? Map.of() : absent;
+        Map<NodeId, Duration> before = isOutdated(now) ? Map.of() : absent;
         observed = latest;
         absent = servers.stream()
                 .collect(Collectors.toUnmodifiableMap(

@@ -23,6 +23,7 @@ import dev.redismaintenance.server.ServerException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -58,8 +59,15 @@ record AutomaticSurvey(
                 m -> (!forced && hasKnownRepair(view, m)) || (!unjoined.isEmpty() && isLost(m));
         Set<NodeId> excused = ids(
                 view, m -> isWorking(view, m) || s.isAway(m.id()) || awaitsEviction(view, m) || awaitsRepair.test(m));
-        Map<NodeId, Duration> absent =
-                view.blind() ? Map.of() : absences.observe(ids(view, m -> isAbsent(s, m, stopped)), excused, now);
+        Map<NodeId, Duration> absent = new HashMap<>();
+        if (!view.blind()) {
+            absent.putAll(absences.observe(ids(view, m -> isAbsent(s, m, stopped)), excused, now));
+            s.target().filter(node -> node.voter() && self.wants()).ifPresent(primary -> {
+                List<Member> copies = ShardCopies.of(view, primary);
+                Set<NodeId> own = ids(view, m -> absent.containsKey(m.id()) && copies.contains(m));
+                absent.putAll(absences.awaitedBy(primary.id(), now).observe(own, excused, now));
+            });
+        }
         Duration patience = forced || self.root().origin().deadline() ? REPLICA_TIME_WITH_DEADLINE : REPLICA_TIME;
         Set<NodeId> replicas = ids(view, m -> absent.containsKey(m.id()) && !m.voter() && !s.isAway(m.id()));
         Set<NodeId> overdue = ids(
@@ -110,7 +118,7 @@ record AutomaticSurvey(
                     .filter(pod -> replica.onMachineOf(primary.orElseThrow()) && !overdue.contains(replica.id()))
                     .filter(pod -> !replica.available()
                             || (waits && !ShardCopies.worksElsewhere(s.view(), primary.orElseThrow())));
-            if (asked.isPresent() && canRunElsewhere(asked.get())) {
+            if (asked.isPresent() && EvictionCandidates.canRunElsewhere(kubernetes, self.namespace(), replica.name())) {
                 moving.add(replica.id());
             }
         }
@@ -122,16 +130,6 @@ record AutomaticSurvey(
         return pod.terminating()
                 || pod.leave().request().isPresent()
                 || (pod.closed() && self.requestedBy().isPresent());
-    }
-
-    /** An operator that may not check this moves the slots, as {@link PendingPods} does. */
-    private boolean canRunElsewhere(PodFacts pod) throws KubernetesException {
-        try {
-            return kubernetes.elsewhere(self.namespace(), pod.name()).possible();
-        } catch (KubernetesException e) {
-            e.unlessForbidden();
-            return false;
-        }
     }
 
     private static Set<NodeId> ids(ClusterView view, Predicate<Member> which) {

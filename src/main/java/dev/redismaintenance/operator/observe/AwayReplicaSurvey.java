@@ -1,6 +1,5 @@
 package dev.redismaintenance.operator.observe;
 
-import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.pod.Reach;
 import dev.redismaintenance.cluster.text.ShellText;
@@ -26,8 +25,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds the replicas of a maintenance's primary that another maintenance or a drain keeps away. A replica that was down before its own
- * maintenance is not among them, because it would not return with its worker.
+ * Finds the replicas of a maintenance's primary that another maintenance or a drain keeps away. A replica that has been down on its worker
+ * since before its own maintenance is not among them, because it would not return when that ends.
  *
  * @param snapshots those of the other pods
  */
@@ -38,12 +37,12 @@ record AwayReplicaSurvey(
         Optional<Member> primary = s.target().filter(node -> node.voter() && self.wants());
         List<AwayReplica> away = new ArrayList<>();
         for (Member replica : primary.map(p -> ShardCopies.of(s.view(), p)).orElse(List.of())) {
-            if (wasDown(replica)) {
+            if (isStillDown(replica) || isOfAnotherShard(s, replica)) {
                 continue;
             }
             if (leavesWithPrimary(s, replica)) {
                 // its successor may start on another worker
-                restarting(s, replica).ifPresent(away::add);
+                besidePrimary(s, replica).or(() -> restarting(s, replica)).ifPresent(away::add);
             } else {
                 Optional<AwayReplica> found = inMaintenance(s, replica);
                 (found.isPresent() ? found : unscheduled(s, replica))
@@ -63,7 +62,7 @@ record AwayReplicaSurvey(
                         && p.shardSlots(p.node()).equals(primary.slots()))
                 .filter(p -> s.view()
                         .member(p.node())
-                        .filter(m -> m.role() == Role.PRIMARY && !m.voter())
+                        .filter(m -> ShardCopies.hasNoShard(s.view(), m))
                         .isPresent())
                 .filter(p -> ShardCopies.of(s.view(), primary).stream().noneMatch(m -> m.id().equals(p.node())))
                 .flatMap(p -> s.peers().stream()
@@ -77,14 +76,54 @@ record AwayReplicaSurvey(
                                 false)));
     }
 
-    private boolean wasDown(Member replica) {
-        return !replica.reachable() && snapshots.stream().anyMatch(p -> p.node().equals(replica.id()) && p.wasDown());
+    /** A pod that has been replaced may start after all, because its worker or its template was the cause. */
+    private boolean isStillDown(Member replica) {
+        return !replica.reachable()
+                && snapshotOf(replica)
+                        .filter(Placement::wasDown)
+                        .map(p -> pods.get(p.podName()))
+                        .flatMap(PodFacts::kubernetesNode)
+                        .isPresent();
+    }
+
+    /** The snapshot of a silent node knows its shard when the servers no longer do. */
+    private boolean isOfAnotherShard(Situation s, Member node) {
+        Member primary = s.target().orElseThrow();
+        return !node.replicaOf(primary.id())
+                && snapshotOf(node)
+                        .map(p -> p.shardSlots(p.node()))
+                        .filter(shard -> !shard.isEmpty() && !shard.intersects(primary.slots()))
+                        .isPresent();
+    }
+
+    private Optional<Placement> snapshotOf(Member node) {
+        return snapshots.stream().filter(p -> p.node().equals(node.id())).findFirst();
     }
 
     /** A primary that waited for such a replica would wait for the end of its own maintenance. */
     private boolean leavesWithPrimary(Situation s, Member replica) {
         return (self.scope() != Scope.MOVE && s.machineOfTarget().contains(replica.id()))
                 || peersOf(s, replica).anyMatch(peer -> peer.is(Peer.Is.SIBLING) && !peer.is(Peer.Is.AWAY));
+    }
+
+    /** The maintenance of a single pod moves no other pod, so a person has to bring this replica to another worker. */
+    private Optional<AwayReplica> besidePrimary(Situation s, Member replica) throws KubernetesException {
+        Member primary = s.target().orElseThrow();
+        boolean needed = self.scope() == Scope.MACHINE
+                && replica.available()
+                && replica.onMachineOf(primary)
+                && !ShardCopies.worksElsewhere(s.view(), primary);
+        if (!needed || !EvictionCandidates.canRunElsewhere(kubernetes, self.namespace(), replica.name())) {
+            return Optional.empty();
+        }
+        String worker = replica.machine().orElseThrow();
+        return Optional.of(new AwayReplica(
+                replica.id(),
+                replica.name(),
+                "shares worker " + worker + " with it",
+                "Move that pod to another worker, or use a NodeMaintenance with nodeName: " + worker
+                        + ", which does that first",
+                false));
     }
 
     private static Stream<Peer> peersOf(Situation s, Member replica) {

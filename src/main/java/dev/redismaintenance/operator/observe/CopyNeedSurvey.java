@@ -13,6 +13,7 @@ import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Scope;
 import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.machine.DrainForecast;
+import dev.redismaintenance.plan.replica.ShardCopies;
 import java.util.List;
 import java.util.Optional;
 
@@ -27,7 +28,8 @@ record CopyNeedSurvey(Kubernetes kubernetes, MaintenanceRequest self) {
                         && !p.leave().drainable());
         Optional<Member> primary = s.node().flatMap(s.view()::primaryOf).filter(Member::voter);
         boolean evicted = !self.requestedBy().equals(Optional.of(LeaveRequest.Kind.Update));
-        boolean begun = !s.transfers().isEmpty() || !s.loans().isEmpty();
+        boolean begun =
+                !s.transfers().isEmpty() || primary.filter(p -> hasSpare(s, p)).isPresent();
         if (pod.isEmpty() || primary.isEmpty() || !evicted || begun || !self.wants() || s.hasLeft()) {
             return CopyNeed.NONE;
         }
@@ -40,6 +42,11 @@ record CopyNeedSurvey(Kubernetes kubernetes, MaintenanceRequest self) {
         boolean bound = copies < 2 && self.scope() == Scope.PART && mayHaveSpare(s.view()) && isBound(pod.get());
         boolean copiesData = bound || (copies == 0 && s.target().equals(primary));
         return new CopyNeed(bound, copiesData && !forced ? budget(pod.get()) : Optional.empty());
+    }
+
+    private static boolean hasSpare(Situation s, Member primary) {
+        return ShardCopies.hasBorrowed(s.view(), primary, s.loans())
+                || s.loans().stream().anyMatch(loan -> loan.spare().equals(primary.id()));
     }
 
     private static boolean mayHaveSpare(ClusterView view) {

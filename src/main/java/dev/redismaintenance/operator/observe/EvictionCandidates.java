@@ -64,6 +64,16 @@ final class EvictionCandidates {
         return choices;
     }
 
+    /** An operator that may not check this moves the slots instead of the pod. */
+    static boolean canRunElsewhere(Kubernetes kubernetes, String namespace, String pod) throws KubernetesException {
+        try {
+            return kubernetes.elsewhere(namespace, pod).possible();
+        } catch (KubernetesException e) {
+            e.unlessForbidden();
+            return false;
+        }
+    }
+
     /** Whoever drains a Node usually replaces it, and cluster-autoscaler adds one only for a pod that is pending. */
     private boolean expectsNewNode(MaintenanceRequest resource, ReschedulingVerdict verdict) {
         return settings.waitsForNewNodes()

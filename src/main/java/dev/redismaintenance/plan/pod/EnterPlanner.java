@@ -23,6 +23,7 @@ import dev.redismaintenance.plan.member.Membership;
 import dev.redismaintenance.plan.member.Reunion;
 import dev.redismaintenance.plan.member.Succession;
 import dev.redismaintenance.plan.replica.ChainedReplicas;
+import dev.redismaintenance.plan.replica.ShardCopies;
 import dev.redismaintenance.plan.replica.StandIn;
 import dev.redismaintenance.plan.slots.LeftOpen;
 import dev.redismaintenance.plan.slots.MigrationPause;
@@ -278,7 +279,7 @@ public final class EnterPlanner {
     private boolean needsSpare(Member primary, Member replica) {
         boolean bound = s.automatic().map(automatic -> automatic.copy().bound()).orElse(true);
         boolean demanded = primary.setting(Setting.MIN_REPLICAS_TO_WRITE).filter(count -> !count.equals("0")).isPresent();
-        boolean borrowed = s.loans().stream().anyMatch(loan -> !loan.spare().equals(primary.id()));
+        boolean borrowed = ShardCopies.hasBorrowed(s.view(), primary, s.loans());
         return !hasOther(primary, replica) && (bound || demanded || borrowed);
     }
 

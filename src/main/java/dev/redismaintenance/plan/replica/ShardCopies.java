@@ -1,9 +1,9 @@
 package dev.redismaintenance.plan.replica;
 
-import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.node.NodeReport;
 import dev.redismaintenance.cluster.node.ReplicaLink;
 import dev.redismaintenance.cluster.view.ClusterView;
+import dev.redismaintenance.cluster.view.Loan;
 import dev.redismaintenance.cluster.view.Member;
 import java.util.List;
 
@@ -11,21 +11,19 @@ import java.util.List;
 public final class ShardCopies {
     private ShardCopies() {}
 
-    /** A shard without a replica counts the silent nodes that belong to no shard any more. */
+    /** Returns its replicas, and the silent nodes whose shard the others no longer know. */
     public static List<Member> of(ClusterView view, Member primary) {
-        List<Member> replicas = view.replicasOf(primary.id());
-        return replicas.isEmpty()
-                ? view.all().stream()
-                        .filter(m -> !m.reachable() && hasNoShard(view, m))
-                        .toList()
-                : replicas;
+        return view.all().stream()
+                .filter(m -> m.replicaOf(primary.id()) || (!m.reachable() && hasNoShard(view, m)))
+                .toList();
     }
 
-    /** A primary that has failed over is remembered without slots. A replica loses its primary when the others forget that ID. */
-    private static boolean hasNoShard(ClusterView view, Member node) {
-        return node.role() == Role.PRIMARY
-                ? !node.voter()
-                : view.primaryOf(node.id()).isEmpty();
+    /**
+     * A primary that has failed over is remembered without slots. A replica is remembered with the primary that it had when it went down,
+     * also if that has lost its ID or its slots since.
+     */
+    public static boolean hasNoShard(ClusterView view, Member node) {
+        return view.primaryOf(node.id()).filter(Member::voter).isEmpty();
     }
 
     /** Returns whether the primary has a working replica on another worker. */
@@ -38,6 +36,13 @@ public final class ShardCopies {
         return primary.report().stream()
                 .flatMap(report -> report.replication().replicas().stream())
                 .anyMatch(link -> !link.online() && leadsTo(link, replica));
+    }
+
+    /** Returns whether one of these spares replicates the primary, or loads its first copy. A loan stays recorded after its end. */
+    public static boolean hasBorrowed(ClusterView view, Member primary, List<Loan> loans) {
+        return loans.stream()
+                .flatMap(loan -> view.member(loan.spare()).stream())
+                .anyMatch(spare -> spare.replicaOf(primary.id()) || isCopying(primary, spare));
     }
 
     /** Returns whether a line of a primary's list of replicas has one of the known addresses of this node. */

@@ -55,6 +55,11 @@ class WaitingBeforeCopyingTest {
         awaitEmpty(worker, 120);
     }
 
+    private void maintain(String name, String worker) {
+        namespace.kubernetes.apply(name, null, spec -> spec.setNodeName(worker));
+        namespace.within(120, "the release of " + worker, () -> namespace.isReleased(name));
+    }
+
     private void awaitEmpty(String worker, int seconds) {
         namespace.within(
                 seconds, worker + " is empty", () -> namespace.on(worker).isEmpty());
@@ -149,17 +154,99 @@ class WaitingBeforeCopyingTest {
     }
 
     @Test
-    void a_replica_that_was_dead_before_its_drain_is_not_waited_for() {
+    void a_replica_that_was_dead_before_its_drain_gets_one_more_start_before_the_slots_move() {
+        create(APART, true);
+        Workloads workloads = new Workloads(namespace);
+        workloads.add(cache, Template.PLAIN);
+        workloads.crash("cache-3", Workloads.Crash.CONTAINER_STAYS);
+        namespace.seconds(30);
+        drain("worker-3");
+        namespace.start(activities.drain("worker-0"));
+        assertSays(refusalAfter(LONG, "cache-0"), "ReplicaAway", "worker worker-3");
+        assertFalse(cache.slotsMoved());
+        namespace.pods.uncordon("worker-3");
+        awaitEmpty("worker-0", LONG);
+        assertTrue(cache.slotsMoved());
+    }
+
+    @Test
+    void a_replica_that_stays_dead_on_a_released_worker_is_not_waited_for() {
         create(APART, true);
         new Workloads(namespace).add(cache, Template.PLAIN);
         cache.fail("cache-3");
         namespace.seconds(30);
-        drain("worker-3");
-
-        namespace.start(activities.drain("worker-0"));
-
-        awaitEmpty("worker-0", LONG);
+        maintain("first", "worker-3");
+        maintain("second", "worker-0");
         assertTrue(cache.slotsMoved());
+    }
+
+    @Test
+    void the_time_that_a_replica_has_spent_in_maintenance_does_not_shorten_the_wait_for_its_restart() {
+        create(APART, true);
+        namespace.pods.scheduler().gracePeriod(10);
+        addBudget(0);
+        namespace.start(activities.evictByName(List.of("cache-0")));
+        namespace.seconds(20);
+        namespace.start(activities.evictByName(List.of("cache-3")));
+        namespace.seconds(LONG);
+
+        namespace.pods.scheduler().removeBudget("cache");
+
+        namespace.finish(LONG);
+        assertFalse(cache.slotsMoved());
+    }
+
+    @Test
+    void a_primary_waits_for_a_replica_that_the_others_remember_with_a_spare() {
+        create(Topology.of(3, 1, 1), true);
+        maintain("first", "worker-0");
+        maintain("second", "worker-3");
+        drain("worker-3");
+        namespace.kubernetes.delete("first");
+        namespace.within(
+                120,
+                "the spare is free",
+                () -> namespace.kubernetes.get("first").isEmpty());
+        namespace.start(activities.drain("worker-0"));
+        assertSays(refusalAfter(LONG, "cache-0"), "ReplicaAway", "cache-3");
+    }
+
+    @Test
+    void the_maintenance_of_a_pod_moves_no_slots_while_its_replica_only_has_to_leave_their_worker() {
+        create(APART.onMachine("worker-0", "cache-3"), false);
+        namespace.kubernetes.apply("repair", null, spec -> spec.setPodName("cache-0"));
+        namespace.within(10, "the refusal", () -> namespace.isStalled("repair"));
+        assertSays(
+                namespace.condition("repair", ConditionType.Ready).orElseThrow().getMessage(),
+                "cache-3",
+                "nodeName: worker-0");
+        namespace.pods.cordon("worker-0");
+        namespace.delete("cache-3");
+        namespace.within(60, "the release", () -> namespace.isReleased("repair"));
+        assertFalse(cache.slotsMoved());
+    }
+
+    @Test
+    void a_primary_whose_replica_cannot_save_names_the_empty_pod_that_it_has_lost_before() {
+        create(Topology.of(List.of(2, 1, 1), 0), false);
+        List.of("cache-0", "cache-6").forEach(namespace.pods::withoutVolume);
+        namespace.delete("cache-6");
+        namespace.seconds(30);
+        // cache-0 hands over and gets a new ID, so the others no longer know the shard of the lost replica
+        namespace.start(activities.reboot("worker-0", 10));
+        namespace.seconds(90);
+        cache.servers.failSave("cache-0");
+        namespace.start(activities.evictByName(List.of("cache-3")));
+        assertSays(refusalAfter(30, "cache-3"), "pod cache-6 runs empty");
+    }
+
+    @Test
+    void no_replica_is_borrowed_whose_shard_would_be_left_on_one_worker() {
+        create(Topology.of(List.of(2, 1, 1), 0).onMachine("worker-0", "cache-3"), true);
+
+        drain("worker-5");
+
+        assertEquals(Optional.of("cache-0"), cache.servers.primaryOf("cache-6"));
     }
 
     @Test
