@@ -78,6 +78,11 @@ public enum Stage {
         return this == VACATED || this == RELEASED;
     }
 
+    /** Returns whether it is on its way into maintenance, or stalled there. */
+    public boolean enters() {
+        return this != PENDING && this != PLANNED && !returns() && !servesNothing();
+    }
+
     /** Returns whether it cannot go on into maintenance by itself. */
     public boolean held() {
         return this == QUEUED || this == STALLED;

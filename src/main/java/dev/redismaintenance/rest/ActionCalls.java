@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.cluster.text.TimeText;
-import dev.redismaintenance.operator.resource.ProgressReader;
+import dev.redismaintenance.operator.resource.MaintenanceRequest;
 import dev.redismaintenance.operator.resource.Reported;
 import dev.redismaintenance.plan.Reason;
 import java.time.Clock;
@@ -75,7 +75,7 @@ final class ActionCalls {
     /** A node whose NodeMaintenance was removed by force is still in maintenance. The mark on its pod shows that. */
     private static boolean inMaintenance(Call call, Node node) throws RestException {
         boolean underWay = node.own()
-                .filter(m -> !ProgressReader.givenUp(m) && !Reported.settled(m))
+                .filter(m -> !MaintenanceRequest.of(m).givenUp() && !Reported.settled(m))
                 .isPresent();
         return underWay || call.client().isMarked(node.pod());
     }
@@ -116,7 +116,7 @@ final class ActionCalls {
         boolean isCurrent = NodeAction.currentAction(own) == action;
         boolean released =
                 task.state() == ActionState.completed || task.reason().equals(Reason.HeldByOthers.name());
-        boolean deletable = ProgressReader.givenUp(own) || (action == Action.MAINTENANCE_OFF && released);
+        boolean deletable = MaintenanceRequest.of(own).givenUp() || (action == Action.MAINTENANCE_OFF && released);
         if (isCurrent && deletable) {
             call.client().delete(own);
         } else if (!isCurrent || task.state() == ActionState.completed) {

@@ -5,7 +5,7 @@ import dev.redismaintenance.api.ConditionType;
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.cluster.text.TimeText;
 import dev.redismaintenance.operator.resource.ConditionList;
-import dev.redismaintenance.operator.resource.ProgressReader;
+import dev.redismaintenance.operator.resource.MaintenanceRequest;
 import dev.redismaintenance.plan.Reason;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -136,7 +136,9 @@ record NodeAction(
 
     /** Returns whether the pod is in maintenance or entering it. */
     static boolean holds(NodeMaintenance m) {
-        return isPodMaintenance(m) && currentAction(m) == Action.MAINTENANCE_ON && !ProgressReader.givenUp(m);
+        return isPodMaintenance(m)
+                && currentAction(m) == Action.MAINTENANCE_ON
+                && !MaintenanceRequest.of(m).givenUp();
     }
 
     /** Returns the {@code error_code} of a failed action. */

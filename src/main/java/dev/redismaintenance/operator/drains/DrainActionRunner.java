@@ -11,6 +11,7 @@ import dev.redismaintenance.kubernetes.PodQuery;
 import dev.redismaintenance.operator.memory.DrainMemory;
 import dev.redismaintenance.operator.resource.Automatic;
 import dev.redismaintenance.operator.resource.Intent;
+import dev.redismaintenance.operator.resource.MaintenanceRequest;
 import dev.redismaintenance.operator.resource.ProgressReader;
 import dev.redismaintenance.plan.DrainTarget;
 import dev.redismaintenance.plan.Stage;
@@ -89,7 +90,7 @@ record DrainActionRunner(Kubernetes kubernetes, String namespace, boolean webhoo
         }
         delete(m, end.why());
         if (end.fruitless()) {
-            known.fruitlessTurns().merge(RunningDrains.target(m), 1, Integer::sum);
+            known.fruitlessTurns().merge(MaintenanceRequest.of(m).target(), 1, Integer::sum);
         }
     }
 

@@ -13,9 +13,7 @@ import dev.redismaintenance.operator.memory.DrainMemory;
 import dev.redismaintenance.operator.memory.NamespaceMemory;
 import dev.redismaintenance.operator.memory.OperatorMemory;
 import dev.redismaintenance.operator.report.RefusalEvents;
-import dev.redismaintenance.operator.resource.Automatic;
-import dev.redismaintenance.operator.resource.Intent;
-import dev.redismaintenance.operator.resource.ProgressReader;
+import dev.redismaintenance.operator.resource.MaintenanceRequest;
 import dev.redismaintenance.operator.underway.NamespaceLease;
 import dev.redismaintenance.plan.DrainActivity.Signal;
 import dev.redismaintenance.plan.DrainTarget;
@@ -238,9 +236,10 @@ public final class DrainLoop {
         String namespace = known.name();
         Map<String, String> removals = new HashMap<>();
         machines.forEach(m -> signals.removal(m).ifPresent(why -> removals.put(m.name(), why)));
-        List<NodeMaintenance> all = kubernetes.maintenances(namespace);
-        List<NodeMaintenance> automatic =
-                all.stream().filter(RunningDrains::takesTurns).toList();
+        List<NodeMaintenance> resources = kubernetes.maintenances(namespace);
+        List<MaintenanceRequest> all = MaintenanceRequest.of(resources);
+        List<MaintenanceRequest> automatic =
+                all.stream().filter(MaintenanceRequest::isAutomaticRoot).toList();
         Set<String> declined = declined(machines, namespace);
         if (automatic.isEmpty() && removals.isEmpty() && declined.isEmpty() && !asking.requested()) {
             known.drains().rest();
@@ -258,7 +257,7 @@ public final class DrainLoop {
                 now);
         RunningDrains running = running(known, asking, all, pods);
         RequestedDrains drains = new RequestedDrains(requests, all, running, removals, deadlines);
-        known.drains().explain(drains.causes(declined));
+        known.drains().explain(drains.causes(declined, resources));
         noteWaiting(known, drains.held());
         return drains.next(declined);
     }
@@ -280,10 +279,10 @@ public final class DrainLoop {
         for (Machine m : machines) {
             signals.why(m, namespace).ifPresent(reason -> reasons.put(m, reason));
         }
-        List<NodeMaintenance> all = kubernetes.maintenances(namespace);
+        List<MaintenanceRequest> all = MaintenanceRequest.of(kubernetes.maintenances(namespace));
         // one of a single pod is left from a time with the webhook, and ends at once
-        List<NodeMaintenance> automatic =
-                all.stream().filter(RunningDrains::takesTurns).toList();
+        List<MaintenanceRequest> automatic =
+                all.stream().filter(MaintenanceRequest::isAutomaticRoot).toList();
         Set<String> declined = declined(machines, namespace);
         if (automatic.isEmpty() && reasons.isEmpty() && declined.isEmpty()) {
             known.drains().rest();
@@ -293,8 +292,8 @@ public final class DrainLoop {
         List<PodFacts> optedIn = pods.stream().filter(asking::asks).toList();
         // a maintenance that is over, given up or a dry run drains nothing
         Set<String> manual = all.stream()
-                .filter(m -> Intent.hasNodeName(m) && !Automatic.is(m) && ProgressReader.holds(m))
-                .map(m -> m.getSpec().getNodeName())
+                .filter(m -> m.isOfWorker() && !m.automatic() && m.holds())
+                .map(m -> m.spec().getNodeName())
                 .collect(Collectors.toSet());
         Map<DrainTarget, Instant> lastTurn = known.drains().lastTurn();
         RunningDrains observed = running(known, asking, all, pods);
@@ -320,18 +319,17 @@ public final class DrainLoop {
         });
         List<DrainPlanner.Running> running = automatic.stream()
                 .map(m -> observed.of(
-                        m,
-                        Intent.hasNodeName(m)
-                                ? DrainPlanner.schedulable(m.getSpec().getNodeName())
-                                : "the webhook is off"))
+                        m, m.isOfWorker() ? DrainPlanner.schedulable(m.spec().getNodeName()) : "the webhook is off"))
                 .toList();
         return observed.withThoseGivingWay(DrainPlanner.next(leaving, running, declined, settings.cordonFor()));
     }
 
-    private RunningDrains running(NamespaceMemory known, Asking asking, List<NodeMaintenance> all, List<PodFacts> pods)
+    private RunningDrains running(
+            NamespaceMemory known, Asking asking, List<MaintenanceRequest> all, List<PodFacts> pods)
             throws KubernetesException {
-        List<Snapshot> snapshots =
-                all.stream().anyMatch(RunningDrains::takesTurns) ? kubernetes.snapshots(known.name()) : List.of();
+        List<Snapshot> snapshots = all.stream().anyMatch(MaintenanceRequest::isAutomaticRoot)
+                ? kubernetes.snapshots(known.name())
+                : List.of();
         return new RunningDrains(
                 all, pods, snapshots, asking.scaledAway(), asking.lacksStatefulSet(), known, clock.instant());
     }

@@ -7,7 +7,7 @@ import dev.redismaintenance.kubernetes.DrainInput;
 import dev.redismaintenance.kubernetes.FreshOptIns;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
-import dev.redismaintenance.operator.resource.ProgressReader;
+import dev.redismaintenance.operator.resource.MaintenanceRequest;
 import dev.redismaintenance.plan.Stage;
 import dev.redismaintenance.snapshot.Snapshot;
 import java.util.ArrayList;
@@ -82,7 +82,7 @@ public record FailClosedSource(FailClosed mode, DrainInput cache, Kubernetes kub
     private FailClosed.Namespace read(String namespace, Set<Workload> present) throws KubernetesException {
         Set<String> sets = fresh.statefulSets(namespace);
         List<PodFacts> pods = fresh.pods(namespace, sets);
-        List<NodeMaintenance> running = running(fresh.maintenances(namespace), present);
+        List<MaintenanceRequest> running = running(fresh.maintenances(namespace), present);
         List<Snapshot> snapshots = new ArrayList<>();
         for (String name : snapshotNames(running)) {
             kubernetes.snapshot(namespace, name).ifPresent(snapshots::add);
@@ -91,7 +91,7 @@ public record FailClosedSource(FailClosed mode, DrainInput cache, Kubernetes kub
     }
 
     private Set<String> cachedMaintained(String namespace, Set<Workload> present) throws KubernetesException {
-        List<NodeMaintenance> running = running(kubernetes.maintenances(namespace), present);
+        List<MaintenanceRequest> running = running(kubernetes.maintenances(namespace), present);
         Set<String> names = snapshotNames(running);
         List<Snapshot> snapshots = names.isEmpty()
                 ? List.of()
@@ -111,33 +111,27 @@ public record FailClosedSource(FailClosed mode, DrainInput cache, Kubernetes kub
      * Returns the maintenances of pods that have begun and not ended. A maintenance that has not begun adds no workload. It keeps a present
      * workload, because the request on its pod ends with that pod.
      */
-    private static List<NodeMaintenance> running(List<NodeMaintenance> maintenances, Set<Workload> present) {
-        return maintenances.stream()
-                .filter(m -> m.getSpec().getPodName() != null && ProgressReader.of(m) != Stage.ENDED)
-                .filter(m -> ProgressReader.hasBegun(m)
-                        || (ProgressReader.holds(m)
-                                && present.stream()
-                                        .anyMatch(workload ->
-                                                workload.has(m.getSpec().getPodName()))))
+    private static List<MaintenanceRequest> running(List<NodeMaintenance> maintenances, Set<Workload> present) {
+        return MaintenanceRequest.of(maintenances).stream()
+                .filter(m -> m.pod() != null && m.stage() != Stage.ENDED)
+                .filter(m ->
+                        m.hasBegun() || (m.holds() && present.stream().anyMatch(workload -> workload.has(m.pod()))))
                 .toList();
     }
 
-    private static Set<String> snapshotNames(List<NodeMaintenance> maintenances) {
+    private static Set<String> snapshotNames(List<MaintenanceRequest> maintenances) {
         return maintenances.stream()
-                .flatMap(maintenance -> ProgressReader.snapshot(maintenance).stream())
+                .flatMap(maintenance -> maintenance.snapshot().stream())
                 .collect(Collectors.toSet());
     }
 
     /** A snapshot names the other pods of the cluster. One of another StatefulSet may have the last copy once the held pod has gone. */
-    private static Set<String> maintained(List<NodeMaintenance> maintenances, List<Snapshot> snapshots) {
+    private static Set<String> maintained(List<MaintenanceRequest> maintenances, List<Snapshot> snapshots) {
         Stream<String> members = snapshots.stream()
                 .flatMap(snapshot -> snapshot.placement().stream())
                 .flatMap(placement -> placement.positions().values().stream())
                 .map(Position::podName);
-        return Stream.concat(
-                        maintenances.stream()
-                                .map(maintenance -> maintenance.getSpec().getPodName()),
-                        members)
+        return Stream.concat(maintenances.stream().map(maintenance -> maintenance.pod()), members)
                 .collect(Collectors.toSet());
     }
 }

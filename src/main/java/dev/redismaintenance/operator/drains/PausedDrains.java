@@ -1,12 +1,8 @@
 package dev.redismaintenance.operator.drains;
 
-import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.cluster.pod.LeaveRequest;
 import dev.redismaintenance.cluster.pod.PodFacts;
-import dev.redismaintenance.operator.resource.Automatic;
-import dev.redismaintenance.operator.resource.Children;
-import dev.redismaintenance.operator.resource.Intent;
-import dev.redismaintenance.operator.resource.ProgressReader;
+import dev.redismaintenance.operator.resource.MaintenanceRequest;
 import dev.redismaintenance.plan.ClusterId;
 import dev.redismaintenance.plan.Scope;
 import dev.redismaintenance.plan.machine.LeaveRequests;
@@ -24,8 +20,8 @@ record PausedDrains(LeaveRequests requests, RunningDrains running) {
     static final Duration AFTER_COPY = Duration.ofMinutes(15);
 
     /** Returns whether the maintenance of a worker is kept for the next attempt. */
-    boolean keeps(NodeMaintenance m) {
-        if (!Intent.hasNodeName(m) || !Intent.wants(m)) {
+    boolean keeps(MaintenanceRequest m) {
+        if (!m.isOfWorker() || !m.wants()) {
             return false;
         }
         Duration time =
@@ -37,13 +33,13 @@ record PausedDrains(LeaveRequests requests, RunningDrains running) {
                                         .abs()
                                         .compareTo(time)
                                 < 0);
-        boolean prepares = running.hasBegun(m) || !ProgressReader.of(m).held();
+        boolean prepares = running.hasBegun(m) || !m.stage().held();
         return asked && prepares && !movesPod(m) && !isInTheWay(m);
     }
 
-    static boolean isHeldOn(PodFacts pod, NodeMaintenance worker) {
+    static boolean isHeldOn(PodFacts pod, MaintenanceRequest worker) {
         return !pod.terminating()
-                && pod.isOn(worker.getSpec().getNodeName())
+                && pod.isOn(worker.spec().getNodeName())
                 && pod.leave()
                         .request()
                         .filter(request -> request.kind() == LeaveRequest.Kind.Drain)
@@ -51,17 +47,16 @@ record PausedDrains(LeaveRequests requests, RunningDrains running) {
     }
 
     /** The operator would evict that pod, and the scheduler could put it back. */
-    private boolean movesPod(NodeMaintenance m) {
-        return Children.of(m, running.all()).stream().anyMatch(own -> Children.scope(own) == Scope.MOVE);
+    private boolean movesPod(MaintenanceRequest m) {
+        return m.parts(running.all()).stream().anyMatch(own -> own.scope() == Scope.MOVE);
     }
 
     /** A person's maintenance goes first. Other automatic ones take turns with this one. */
-    private boolean isInTheWay(NodeMaintenance m) {
-        Set<ClusterId> clusters = running.clustersOf(RunningDrains.target(m));
+    private boolean isInTheWay(MaintenanceRequest m) {
+        Set<ClusterId> clusters = running.clustersOf(m.target());
         return running.all().stream()
-                .filter(other -> !Automatic.is(other)
-                        && ProgressReader.holds(other)
-                        && !ProgressReader.of(other).servesNothing())
-                .anyMatch(other -> !Collections.disjoint(clusters, running.clustersOf(RunningDrains.target(other))));
+                .filter(other ->
+                        !other.automatic() && other.holds() && !other.stage().servesNothing())
+                .anyMatch(other -> !Collections.disjoint(clusters, running.clustersOf(other.target())));
     }
 }

@@ -5,10 +5,7 @@ import dev.redismaintenance.cluster.pod.LeaveRequest;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.operator.memory.ClusterMemory;
 import dev.redismaintenance.operator.memory.DrainMemory;
-import dev.redismaintenance.operator.resource.Automatic;
-import dev.redismaintenance.operator.resource.Children;
-import dev.redismaintenance.operator.resource.Intent;
-import dev.redismaintenance.operator.resource.ProgressReader;
+import dev.redismaintenance.operator.resource.MaintenanceRequest;
 import dev.redismaintenance.plan.ClusterId;
 import dev.redismaintenance.plan.DrainActivity.Pods;
 import dev.redismaintenance.plan.DrainActivity.Signal;
@@ -35,13 +32,13 @@ import java.util.stream.Stream;
 final class RequestedDrains {
     private final LeaveRequests requests;
     private final List<Asked> asked;
-    private final List<NodeMaintenance> all;
-    private final List<NodeMaintenance> automatic;
+    private final List<MaintenanceRequest> all;
+    private final List<MaintenanceRequest> automatic;
     private final RunningDrains running;
     private final DrainMemory known;
     private final Map<String, String> removals;
     private final Set<String> deadlines;
-    private final List<NodeMaintenance> paused;
+    private final List<MaintenanceRequest> paused;
 
     /**
      * @param removals why each Kubernetes Node with a removal taint starts without a request
@@ -49,14 +46,15 @@ final class RequestedDrains {
      */
     RequestedDrains(
             LeaveRequests requests,
-            List<NodeMaintenance> all,
+            List<MaintenanceRequest> all,
             RunningDrains running,
             Map<String, String> removals,
             Set<String> deadlines) {
         this.requests = requests;
         this.asked = requests.counting();
         this.all = all;
-        this.automatic = all.stream().filter(RunningDrains::takesTurns).toList();
+        this.automatic =
+                all.stream().filter(MaintenanceRequest::isAutomaticRoot).toList();
         this.running = running;
         this.known = running.known();
         this.removals = removals;
@@ -72,8 +70,8 @@ final class RequestedDrains {
         Set<DrainTarget> targets = new LinkedHashSet<>();
         removals.keySet().forEach(worker -> targets.add(new DrainTarget.Worker(worker)));
         asked.forEach(one -> targets.add(one.target()));
-        automatic.stream().filter(this::continues).forEach(m -> targets.add(RunningDrains.target(m)));
-        List<NodeMaintenance> current =
+        automatic.stream().filter(this::continues).forEach(m -> targets.add(m.target()));
+        List<MaintenanceRequest> current =
                 automatic.stream().filter(this::isCurrent).toList();
         running.publish(targets.stream().collect(Collectors.toMap(target -> target, this::signal)), current);
         // a declined worker has to stay in the list until its cordon ends
@@ -92,11 +90,10 @@ final class RequestedDrains {
     }
 
     private void noteRequests() {
-        for (NodeMaintenance m : automatic) {
-            Optional<Instant> latest =
-                    askedOf(RunningDrains.target(m)).map(Asked::at).max(Comparator.naturalOrder());
-            latest.ifPresent(at -> known.lastRequest().put(m.getMetadata().getUid(), at));
-            known.lastRequest().putIfAbsent(m.getMetadata().getUid(), requests.now());
+        for (MaintenanceRequest m : automatic) {
+            Optional<Instant> latest = askedOf(m.target()).map(Asked::at).max(Comparator.naturalOrder());
+            latest.ifPresent(at -> known.lastRequest().put(m.uid(), at));
+            known.lastRequest().putIfAbsent(m.uid(), requests.now());
         }
     }
 
@@ -105,26 +102,24 @@ final class RequestedDrains {
     }
 
     /** Returns whether a maintenance continues without a request. The request of a pod ends with that pod. */
-    private boolean continues(NodeMaintenance m) {
+    private boolean continues(MaintenanceRequest m) {
         boolean left = running.where(m) != Pods.HERE;
-        if (!Intent.hasNodeName(m)) {
+        if (!m.isOfWorker()) {
             boolean stops = requests.pods().stream()
-                    .anyMatch(
-                            p -> p.terminating() && p.name().equals(m.getSpec().getPodName()));
+                    .anyMatch(p -> p.terminating() && p.name().equals(m.pod()));
             // the successor of a pod that has gone without a handover was not asked to leave
             return (left || stops) && running.hasBegun(m);
         }
-        Duration silence =
-                Duration.between(known.lastRequest().get(m.getMetadata().getUid()), requests.now());
+        Duration silence = Duration.between(known.lastRequest().get(m.uid()), requests.now());
         return paused.contains(m)
                 || (hasStarted(m, all)
-                        && requests.leaving().contains(m.getSpec().getNodeName())
+                        && requests.leaving().contains(m.spec().getNodeName())
                         && (left || silence.compareTo(requests.requestFor()) < 0));
     }
 
     /** Only a request starts a maintenance. A copy from a backup has none, even if its worker is cordoned. */
-    private static boolean hasStarted(NodeMaintenance worker, List<NodeMaintenance> all) {
-        return ProgressReader.hasStarted(worker) || !Children.of(worker, all).isEmpty();
+    private static boolean hasStarted(MaintenanceRequest worker, List<MaintenanceRequest> all) {
+        return worker.hasStarted() || !worker.parts(all).isEmpty();
     }
 
     /**
@@ -132,22 +127,22 @@ final class RequestedDrains {
      * takes the snapshot over. A worker gets one too if its last one cannot end, because the cause may be in another cluster,
      * or if that one only waits to bring pods home.
      */
-    private boolean isCurrent(NodeMaintenance m) {
-        Stage stage = ProgressReader.of(m);
-        boolean replaced = running.where(m) != Pods.HERE
-                && askedOf(RunningDrains.target(m)).findAny().isPresent();
-        boolean givesWay = Automatic.ofSinglePod(m)
+    private boolean isCurrent(MaintenanceRequest m) {
+        Stage stage = m.stage();
+        boolean replaced =
+                running.where(m) != Pods.HERE && askedOf(m.target()).findAny().isPresent();
+        boolean givesWay = m.isOfSinglePod()
                 ? stage.returns() && (replaced || stage.settled())
-                : m.isMarkedForDeletion()
-                        && (stage == Stage.RETURN_STALLED || (!Automatic.declined(m) && running.onlyRemembersHomes(m)));
+                : m.isDeleted()
+                        && (stage == Stage.RETURN_STALLED || (!m.state().declined() && running.onlyRemembersHomes(m)));
         return running.hasLostPod(m) || !givesWay;
     }
 
-    private String lapsed(NodeMaintenance m) {
-        if (Intent.hasNodeName(m) && !requests.leaving().contains(m.getSpec().getNodeName())) {
-            return DrainPlanner.schedulable(m.getSpec().getNodeName());
+    private String lapsed(MaintenanceRequest m) {
+        if (m.isOfWorker() && !requests.leaving().contains(m.spec().getNodeName())) {
+            return DrainPlanner.schedulable(m.spec().getNodeName());
         }
-        return Automatic.requestedBy(m).equals(Optional.of(LeaveRequest.Kind.Update))
+        return m.requestedBy().equals(Optional.of(LeaveRequest.Kind.Update))
                 ? "the update does not ask for this pod any more"
                 : "no eviction was repeated for " + requests.requestFor().toSeconds() + " seconds";
     }
@@ -166,10 +161,10 @@ final class RequestedDrains {
         boolean occupied = removal.isPresent()
                 && requests.pods().stream().anyMatch(pod -> pod.kubernetesNode().equals(worker));
         boolean manual = all.stream()
-                .anyMatch(m -> Intent.hasNodeName(m)
-                        && !Automatic.is(m)
-                        && ProgressReader.holds(m)
-                        && RunningDrains.target(m).equals(target));
+                .anyMatch(m -> m.isOfWorker()
+                        && !m.automatic()
+                        && m.holds()
+                        && m.target().equals(target));
         return new DrainPlanner.Leaving(
                 target,
                 removal.or(() -> waiting.map(RequestedDrains::why)).orElse(""),
@@ -182,7 +177,7 @@ final class RequestedDrains {
 
     private Signal signal(DrainTarget target) {
         boolean pauses = !requests.leaving().contains(target.name())
-                && paused.stream().anyMatch(m -> RunningDrains.target(m).equals(target) && !running.copiesData(m));
+                && paused.stream().anyMatch(m -> m.target().equals(target) && !running.copiesData(m));
         return askedOf(target)
                 .findFirst()
                 .map(one -> one.kind() == LeaveRequest.Kind.Eviction ? Signal.EVICTION : Signal.REQUEST)
@@ -199,16 +194,17 @@ final class RequestedDrains {
         };
     }
 
-    private Optional<NodeMaintenance> maintenanceOf(Asked one) {
+    private Optional<MaintenanceRequest> maintenanceOf(Asked one) {
         return all.stream()
-                .filter(m -> (Intent.hasNodeName(m) || Automatic.ofSinglePod(m))
-                        && RunningDrains.target(m).equals(one.target()))
-                .filter(ProgressReader::holds)
+                .filter(m -> (m.isOfWorker() || m.isOfSinglePod()) && m.target().equals(one.target()))
+                .filter(MaintenanceRequest::holds)
                 .findFirst();
     }
 
     /** Returns the pods that are held, with the maintenance that each waits for and what that says. */
-    Map<String, String> causes(Set<String> declined) {
+    Map<String, String> causes(Set<String> declined, List<NodeMaintenance> resources) {
+        Map<String, NodeMaintenance> byName =
+                resources.stream().collect(Collectors.toMap(m -> m.getMetadata().getName(), m -> m));
         Map<String, String> causes = new HashMap<>();
         List<PodFacts> crashed =
                 requests.pods().stream().filter(RequestedDrains::hasCrashed).toList();
@@ -217,8 +213,8 @@ final class RequestedDrains {
             Optional<String> cause = maintenanceOf(one)
                     .map(m -> mostTelling(m, one.pod()))
                     .map(m -> awaited(m, one.pod())
-                            .map(other -> HoldCause.behind(other, m, serverDown))
-                            .orElseGet(() -> HoldCause.of(m, serverDown)));
+                            .map(other -> HoldCause.behind(byName.get(other.name()), byName.get(m.name()), serverDown))
+                            .orElseGet(() -> HoldCause.of(byName.get(m.name()), serverDown)));
             if (one.target() instanceof DrainTarget.Worker worker
                     && declined.contains(worker.name())
                     && cause.isEmpty()) {
@@ -246,31 +242,29 @@ final class RequestedDrains {
     }
 
     /** A pod that waits for its turn cannot tell what ends the wait. The maintenance that it waits for can. */
-    private Optional<NodeMaintenance> awaited(NodeMaintenance m, PodFacts pod) {
+    private Optional<MaintenanceRequest> awaited(MaintenanceRequest m, PodFacts pod) {
         Set<ClusterId> own = running.clustersOf(new DrainTarget.Pod(pod.name()));
         return all.stream()
-                .filter(other -> ProgressReader.of(m) == Stage.QUEUED
-                        && !Intent.hasNodeName(other)
-                        && ProgressReader.hasBegun(other))
+                .filter(other -> m.stage() == Stage.QUEUED && !other.isOfWorker() && other.hasBegun())
                 .filter(other -> running.namespace()
                         .clusterOf(other)
                         .filter(cluster -> own.contains(cluster.id()))
                         .isPresent())
-                .filter(other -> ProgressReader.of(other).stalled() || awaitsReplica(other))
+                .filter(other -> other.stage().stalled() || awaitsReplica(other))
                 .min(Comparator.comparing(other -> !awaitsReplica(other)));
     }
 
     /** Such a maintenance keeps its turn, while a stalled one may be of a pod that only counts as down. */
-    private static boolean awaitsReplica(NodeMaintenance m) {
-        return ProgressReader.of(m) == Stage.COPYING || ProgressReader.stalledBy(m, Reason.WaitingForReplica);
+    private static boolean awaitsReplica(MaintenanceRequest m) {
+        return m.stage() == Stage.COPYING || m.isStalledBy(Reason.WaitingForReplica);
     }
 
     /** The status of a worker quotes one of its pods, which may be of another cluster. */
-    private NodeMaintenance mostTelling(NodeMaintenance m, PodFacts pod) {
-        return Children.of(m, all).stream()
-                .filter(own -> own.getSpec().getPodName().equals(pod.name())
-                        && ProgressReader.answered(own)
-                        && !ProgressReader.of(own).servesNothing())
+    private MaintenanceRequest mostTelling(MaintenanceRequest m, PodFacts pod) {
+        return m.parts(all).stream()
+                .filter(own -> own.pod().equals(pod.name())
+                        && own.isAnswered()
+                        && !own.stage().servesNothing())
                 .findFirst()
                 .orElse(m);
     }

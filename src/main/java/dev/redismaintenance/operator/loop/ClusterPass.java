@@ -71,7 +71,7 @@ record ClusterPass(
 
     private List<Wish> observe(Reconciliation r, ClusterMemory cluster, Observer.Round round, PassResult result)
             throws KubernetesException {
-        if (!Intent.hasNodeName(r.resource())) {
+        if (!r.request().isOfWorker()) {
             return observePod(r, round, result).stream().toList();
         }
         List<Wish> wishes = new ArrayList<>();
@@ -88,8 +88,8 @@ record ClusterPass(
 
     private Optional<Wish> observePod(Reconciliation r, Observer.Round round, PassResult result)
             throws KubernetesException {
-        r.memory().pods().add(r.resource().getSpec().getPodName());
-        Optional<Trouble> refusal = Supported.option(r.resource(), settings.overrideGates());
+        r.memory().pods().add(r.request().pod());
+        Optional<Trouble> refusal = Supported.option(r.request(), settings.overrideGates());
         try {
             if (refusal.isEmpty()) {
                 r.lease().renew();

@@ -64,7 +64,7 @@ record DrainableLabeler(Kubernetes kubernetes) {
     void withdrawUnobserved(Reconciliation r) throws KubernetesException {
         try {
             Optional<PodFacts> pod =
-                    kubernetes.pod(r.namespace().name(), r.resource().getSpec().getPodName());
+                    kubernetes.pod(r.namespace().name(), r.request().pod());
             if (pod.filter(found -> Children.isMarkedBy(r.name(), found)).isPresent()) {
                 withdraw(r.namespace().name(), pod.get());
             }

@@ -9,6 +9,7 @@ import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.operator.report.StatusWriter;
 import dev.redismaintenance.operator.resource.ConditionList;
+import dev.redismaintenance.operator.resource.MaintenanceRequest;
 import dev.redismaintenance.operator.resource.ProgressRecord;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Decisions;
@@ -50,15 +51,15 @@ record ErrorReporter(Kubernetes kubernetes, Clock clock, BooleanSupplier stoppin
         }
         try {
             if (!stopping.getAsBoolean() && r.lease().otherOperator().isEmpty()) {
-                Decision refusal = refusal(r.resource(), describe(why) + ". Its log has the details");
+                Decision refusal = refusal(r.request(), describe(why) + ". Its log has the details");
                 // the status comes first here, because the write of the progress may be what has failed
                 new StatusWriter(kubernetes)
                         .write(
                                 r.resource(),
                                 status(r.resource(), refusal, now),
                                 r.memory().errors());
-                ProgressRecord progress = new NextProgress(r.resource(), refusal, true).unobserved();
-                if (ProgressWriter.isDue(r.resource(), progress, true)) {
+                ProgressRecord progress = new NextProgress(r.request(), refusal, true).unobserved();
+                if (ProgressWriter.isDue(r, progress, true)) {
                     new ProgressWriter(kubernetes).write(r, progress);
                 }
             }
@@ -85,10 +86,10 @@ record ErrorReporter(Kubernetes kubernetes, Clock clock, BooleanSupplier stoppin
         return status;
     }
 
-    private Decision refusal(NodeMaintenance resource, String why) throws KubernetesException {
+    private Decision refusal(MaintenanceRequest request, String why) throws KubernetesException {
         String what = "the operator could not process this NodeMaintenance";
-        boolean touched = !resource.getSpec().isGiveUpWhenRefused() || StoredChanges.exist(kubernetes, resource);
-        return GiveUpPolicy.instead(resource, Decisions.refuse(Reason.InternalError, what + ": " + why), false, touched)
+        boolean touched = !request.spec().isGiveUpWhenRefused() || StoredChanges.exist(kubernetes, request);
+        return GiveUpPolicy.instead(request, Decisions.refuse(Reason.InternalError, what + ": " + why), false, touched)
                 .orElseGet(() -> Decisions.refuse(Reason.InternalError, what + " and tries again: " + why));
     }
 

@@ -1,8 +1,6 @@
 package dev.redismaintenance.operator.loop;
 
-import dev.redismaintenance.api.NodeMaintenance;
-import dev.redismaintenance.operator.resource.Intent;
-import dev.redismaintenance.operator.resource.ProgressReader;
+import dev.redismaintenance.operator.resource.MaintenanceRequest;
 import dev.redismaintenance.operator.resource.ProgressRecord.Fact;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Reason;
@@ -20,11 +18,11 @@ final class GiveUpPolicy {
      *
      * @param begun something was changed for the maintenance
      */
-    static Optional<Decision> instead(NodeMaintenance resource, Decision decision, boolean stalled, boolean begun) {
+    static Optional<Decision> instead(MaintenanceRequest request, Decision decision, boolean stalled, boolean begun) {
         boolean refused = stalled || decision instanceof Decision.Refuse;
-        boolean asked = resource.getSpec().isGiveUpWhenRefused() && Intent.wants(resource) && !Intent.dryRun(resource);
-        boolean touched = begun || ProgressReader.hasBegun(resource) || ProgressReader.is(resource, Fact.CLOSED);
-        return refused && asked && !touched && decision.reason() != Reason.GivenUp
+        boolean wanted = request.spec().isGiveUpWhenRefused() && request.wants() && !request.dryRun();
+        boolean touched = begun || request.hasBegun() || request.is(Fact.CLOSED);
+        return refused && wanted && !touched && decision.reason() != Reason.GivenUp
                 ? Optional.of(new Decision.Refuse(
                         Reason.GivenUp,
                         "given up before anything was changed: " + decision.message() + " (" + decision.reason()

@@ -18,7 +18,6 @@ import dev.redismaintenance.operator.observe.PodClassifier;
 import dev.redismaintenance.operator.observe.ReleaseSurvey;
 import dev.redismaintenance.operator.observe.SlotCounts;
 import dev.redismaintenance.operator.observe.WorkerObserver;
-import dev.redismaintenance.operator.resource.ProgressReader;
 import dev.redismaintenance.operator.underway.NamespaceLease;
 import dev.redismaintenance.operator.underway.SlotWorkers;
 import dev.redismaintenance.server.Servers;
@@ -156,7 +155,7 @@ public final class MaintenanceLoop {
         List<Reconciliation> active = new ArrayList<>();
         ReasonCheck reasons = new ReasonCheck(kubernetes, pace, memory.checksDrains());
         for (Reconciliation r : resources) {
-            if (ProgressReader.givenUp(r.resource())) {
+            if (r.request().givenUp()) {
                 result.finish(r, () -> restGivenUp(r));
                 continue;
             }

@@ -19,7 +19,7 @@ final class MoveEvents {
     }
 
     static void publish(Kubernetes kubernetes, Reconciliation r) throws KubernetesException {
-        List<SlotWorkers.Finished> finished = r.namespace().workers().takeFinished(r.resource().getSpec().getPodName());
+        List<SlotWorkers.Finished> finished = r.namespace().workers().takeFinished(r.request().pod());
         finished.forEach(f -> r.memory().reverted().moved(f.transfer()));
         if (!finished.isEmpty()) {
             String message = finished.stream().map(MoveEvents::text).collect(Collectors.joining("; "));

@@ -1,13 +1,11 @@
 package dev.redismaintenance.operator.loop;
 
-import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.pod.Mark;
 import dev.redismaintenance.cluster.text.TimeText;
 import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.operator.observe.WorkerObservation;
-import dev.redismaintenance.operator.resource.Intent;
-import dev.redismaintenance.operator.resource.ProgressReader;
+import dev.redismaintenance.operator.resource.MaintenanceRequest;
 import dev.redismaintenance.operator.resource.ProgressRecord;
 import dev.redismaintenance.operator.resource.ProgressRecord.Fact;
 import dev.redismaintenance.operator.resource.ProgressRecord.Text;
@@ -27,7 +25,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /** Computes the {@link ProgressRecord} that follows from a decision. This is a pure function. */
-record NextProgress(NodeMaintenance resource, Decision decision, boolean stalled) {
+record NextProgress(MaintenanceRequest asked, Decision decision, boolean stalled) {
 
     private static final Set<Reason> AFTER_FAILOVER = Set.of(Reason.WaitingForHandover, Reason.WaitingForViews);
     private static final Set<Reason> EVICTING = Set.of(Reason.EvictingPods, Reason.BudgetRefuses);
@@ -39,23 +37,23 @@ record NextProgress(NodeMaintenance resource, Decision decision, boolean stalled
 
     /** Nothing was observed, so the facts stay. */
     ProgressRecord unobserved() {
-        ProgressRecord before = ProgressReader.record(resource);
+        ProgressRecord before = asked.progress();
         return record(false, before.facts(), before.texts());
     }
 
     ProgressRecord ofPod(Situation s, Request request) {
-        ProgressRecord before = ProgressReader.record(resource);
-        boolean entering = Intent.wants(resource);
+        ProgressRecord before = asked.progress();
+        boolean entering = asked.wants();
         // a pod that is being closed for its return must not be evicted yet
         boolean serves = s.servesElsewhere()
                 || s.mark().isEmpty()
                 || (before.is(Fact.SERVES) && decision.reason() == Reason.Closing);
         boolean unseen = s.recorded().isEmpty() && SNAPSHOT_UNSEEN.contains(decision.reason());
         Optional<String> snapshot = s.recorded()
-                .filter(r -> r.thisActivation() && (r.admission().listed() || !entering || !Intent.dryRun(resource)))
+                .filter(r -> r.thisActivation() && (r.admission().listed() || !entering || !asked.dryRun()))
                 .map(Recorded::snapshot)
                 .or(() -> before.get(Text.SNAPSHOT).filter(name -> unseen));
-        boolean failover = !Intent.dryRun(resource)
+        boolean failover = !asked.dryRun()
                 && ((decision instanceof Decision.Act act && act.step() instanceof Step.Handover)
                         || (before.is(Fact.FAILOVER) && AFTER_FAILOVER.contains(decision.reason())));
         // the roles change until a failover has settled, and are not worth a write until then
@@ -96,15 +94,16 @@ record NextProgress(NodeMaintenance resource, Decision decision, boolean stalled
     }
 
     ProgressRecord ofWorker(WorkerObservation seen) {
-        ProgressRecord before = ProgressReader.record(resource);
+        ProgressRecord before = asked.progress();
         WorkerSituation s = seen.situation();
-        boolean entering = Intent.wants(resource);
+        boolean entering = asked.wants();
         boolean done = decision instanceof Decision.Done;
-        boolean begun = before.is(Fact.CLOSED) || seen.children().stream().anyMatch(ProgressReader::hasBegun);
+        boolean begun = before.is(Fact.CLOSED)
+                || seen.children().stream().map(MaintenanceRequest::of).anyMatch(MaintenanceRequest::hasBegun);
         boolean undone =
                 isReady() && !entering && (before.is(Fact.UNDONE) || decision.reason() != Reason.NotInMaintenance);
         boolean disowns = decision instanceof Decision.Act act && act.step() instanceof Step.DisownCordon;
-        boolean leaving = (Intent.dryRun(resource) && !done) ? before.is(Fact.LEAVING) : !entering && (!done || undone);
+        boolean leaving = (asked.dryRun() && !done) ? before.is(Fact.LEAVING) : !entering && (!done || undone);
         Set<Fact> facts = ProgressRecord.holding(Map.of(
                 Fact.CLOSED,
                 done ? entering : begun,
@@ -132,12 +131,12 @@ record NextProgress(NodeMaintenance resource, Decision decision, boolean stalled
     private ProgressRecord record(boolean moving, Set<Fact> facts, Map<Text, String> texts) {
         boolean stands = stalled || decision instanceof Decision.Refuse;
         // a pod that is being evicted still serves nothing
-        Reason reason = EVICTING.contains(decision.reason()) && !Intent.hasNodeName(resource)
+        Reason reason = EVICTING.contains(decision.reason()) && !asked.isOfWorker()
                 ? Reason.WaitingForRelease
                 : decision.reason();
-        Stage stage = Stage.of(Intent.wants(resource), Intent.dryRun(resource) && !moving, reason, stands, isReady());
+        Stage stage = Stage.of(asked.wants(), asked.dryRun() && !moving, reason, stands, isReady());
         return new ProgressRecord(
-                resource.getMetadata().getGeneration(),
+                asked.state().generation().orElseThrow(),
                 stage,
                 Optional.of(decision.reason()).filter(r -> stands),
                 facts,

@@ -30,7 +30,7 @@ final class PlacementWarning {
                 ? act.step() instanceof Step.DeleteSnapshot && act.reason() == Reason.CleaningUp
                 : decision.reason() == Reason.Restored && !r.request().isReady();
         if (!ends
-                || Intent.dryRun(r.resource())
+                || r.request().dryRun()
                 || Intent.endsWithNamespace(r.resource())
                 || s.sharesSnapshot()
                 || s.peers().stream().anyMatch(Peer::begun)) {

@@ -8,8 +8,6 @@ import dev.redismaintenance.operator.memory.PhaseTracker.Failure;
 import dev.redismaintenance.operator.memory.PhaseTracker.Phase;
 import dev.redismaintenance.operator.observe.Observation;
 import dev.redismaintenance.operator.report.Outcomes;
-import dev.redismaintenance.operator.resource.Intent;
-import dev.redismaintenance.operator.resource.ProgressReader;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Situation;
@@ -95,7 +93,7 @@ record PodLoop(
 
     private ReconcileResult reportAndAct(Reconciliation r, PodPlan decided) throws KubernetesException {
         if (decided.details().stopMove()) {
-            r.namespace().workers().stop(r.resource().getSpec().getPodName());
+            r.namespace().workers().stop(r.request().pod());
         }
         LeaseGuard.Admission admission = leases.admit(r, decided.decision());
         if (admission.deferred().isPresent()) {
@@ -111,7 +109,7 @@ record PodLoop(
         if (reporter.viewsSettle(r, plan, phase)) {
             return ReconcileResult.after(pace.waiting());
         }
-        if (plan.decision().reason() == Reason.CountingSlots && ProgressReader.restsOnCount(r.resource())) {
+        if (plan.decision().reason() == Reason.CountingSlots && r.request().restsOnCount()) {
             // a periodic recount leaves the status as it is
             return plan.decision() instanceof Decision.Act ? act(r, plan, phase) : later(r, plan, phase);
         }
@@ -153,12 +151,12 @@ record PodLoop(
         PodPlan plan = report.plan();
         Decision decision = plan.decision();
         boolean underWay = decision instanceof Decision.Wait
-                || (report.skipped() && Intent.wants(r.resource()))
+                || (report.skipped() && r.request().wants())
                 || (decision.reason() == Reason.InMaintenance && isLeaving(plan.situation()));
         if (!plan.working() && (!underWay || StallDetector.standsStill(r, report.phase(), pace))) {
             r.lease().leave(r.name());
         }
-        if (decision instanceof Decision.Done && !Intent.wants(r.resource())) {
+        if (decision instanceof Decision.Done && !r.request().wants()) {
             boolean unnoted = written
                     && Outcomes.differ(r.resource(), report.status())
                     && !Outcomes.noted(
@@ -214,7 +212,7 @@ record PodLoop(
         r.memory().resetDeadlines();
         listener.gone(r.namespace().name(), r.name());
         if (plan.decision().reason() != Reason.HeldByOthers) {
-            r.namespace().workers().forget(r.resource().getSpec().getPodName());
+            r.namespace().workers().forget(r.request().pod());
         }
         // an end without restoration does not wait for the pod's readiness gate, but the status has to follow it
         boolean outOfService = plan.situation()

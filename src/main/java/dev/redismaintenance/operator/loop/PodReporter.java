@@ -38,7 +38,7 @@ record PodReporter(Kubernetes kubernetes, LoopListener listener, Pace pace) {
     Report prepare(Reconciliation r, PodPlan plan, Phase phase) throws KubernetesException {
         boolean stalled = isStalled(r, plan, phase);
         Decision decision = phase.told(plan.decision());
-        Optional<Decision> givenUp = GiveUpPolicy.instead(r.resource(), decision, stalled, begun(r, plan));
+        Optional<Decision> givenUp = GiveUpPolicy.instead(r.request(), decision, stalled, begun(r, plan));
         if (givenUp.isPresent()) {
             PodPlan refused = plan.with(givenUp.get());
             return prepare(r, refused, refused.track(r.memory().phases(), r.now()));
@@ -55,12 +55,12 @@ record PodReporter(Kubernetes kubernetes, LoopListener listener, Pace pace) {
         plan.seen()
                 .flatMap(Observation::passwordSource)
                 .ifPresent(source -> status.getNodes().forEach(node -> node.setPasswordSource(source)));
-        NextProgress next = new NextProgress(r.resource(), decision, stalled);
+        NextProgress next = new NextProgress(r.request(), decision, stalled);
         ProgressRecord progress = plan.seen()
                 .map(seen -> next.ofPod(plan.situation(), seen.request(r.now())))
                 .orElseGet(next::unobserved);
         boolean skipped = limit.skips(status, progress);
-        boolean due = ProgressWriter.isDue(r.resource(), progress, !skipped);
+        boolean due = ProgressWriter.isDue(r, progress, !skipped);
         return new Report(
                 plan,
                 phase,
@@ -121,7 +121,7 @@ record PodReporter(Kubernetes kubernetes, LoopListener listener, Pace pace) {
             return plan.situation().begun();
         }
         try {
-            return StoredChanges.exist(kubernetes, r.resource());
+            return StoredChanges.exist(kubernetes, r.request());
         } catch (KubernetesException e) {
             e.unlessForbidden();
             return false;

@@ -1,9 +1,8 @@
 package dev.redismaintenance.operator.loop;
 
-import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
-import dev.redismaintenance.operator.resource.Intent;
+import dev.redismaintenance.operator.resource.MaintenanceRequest;
 import dev.redismaintenance.operator.resource.ProgressReader;
 import dev.redismaintenance.operator.resource.ProgressRecord;
 import dev.redismaintenance.operator.resource.ProgressRecord.Fact;
@@ -25,20 +24,19 @@ record ProgressWriter(Kubernetes kubernetes) {
      *
      * @param withStatus a status follows, which would count as that of an earlier version if no record existed
      */
-    static boolean isDue(NodeMaintenance resource, ProgressRecord next, boolean withStatus) {
-        if (next.stage() == Stage.ENDED && resource.isMarkedForDeletion()) {
+    static boolean isDue(Reconciliation r, ProgressRecord next, boolean withStatus) {
+        MaintenanceRequest asked = r.request();
+        if (next.stage() == Stage.ENDED && asked.isDeleted()) {
             return false;
         }
         if (withStatus) {
-            return !ProgressReader.stored(resource).equals(Optional.of(next));
+            return !ProgressReader.stored(r.resource()).equals(Optional.of(next));
         }
-        ProgressRecord before = ProgressReader.record(resource);
-        boolean ordinary = before.is(Fact.SERVES)
-                && next.is(Fact.SERVES)
-                && next.stage() == Stage.ENTERING
-                && ProgressReader.answered(resource);
-        return (next.stage() != ProgressReader.of(resource) && !(ordinary && before.stage() == Stage.RELEASED))
-                || (Intent.wants(resource)
+        ProgressRecord before = asked.progress();
+        boolean ordinary =
+                before.is(Fact.SERVES) && next.is(Fact.SERVES) && next.stage() == Stage.ENTERING && asked.isAnswered();
+        return (next.stage() != asked.stage() && !(ordinary && before.stage() == Stage.RELEASED))
+                || (asked.wants()
                         && Stream.of(Fact.LEFT, Fact.SERVES).anyMatch(fact -> before.is(fact) != next.is(fact)));
     }
 
@@ -51,7 +49,7 @@ record ProgressWriter(Kubernetes kubernetes) {
         try {
             kubernetes.recordProgress(r.resource(), ProgressText.write(r.resource(), next, r.now()));
         } catch (KubernetesException e) {
-            if (!e.forbidden() || (Intent.wants(r.resource()) && !next.stage().stalled())) {
+            if (!e.forbidden() || (r.request().wants() && !next.stage().stalled())) {
                 throw e;
             }
             LOG.warn("the progress is not stored: {}", e.getMessage());

@@ -8,8 +8,7 @@ import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.PodQuery;
 import dev.redismaintenance.operator.resource.Automatic;
 import dev.redismaintenance.operator.resource.Children;
-import dev.redismaintenance.operator.resource.Intent;
-import dev.redismaintenance.operator.resource.ProgressReader;
+import dev.redismaintenance.operator.resource.MaintenanceRequest;
 import dev.redismaintenance.snapshot.Snapshot;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import java.util.List;
@@ -64,19 +63,16 @@ record ReasonCheck(Kubernetes kubernetes, Pace pace, boolean checksDrains) {
     }
 
     private boolean awaitsRequest(Reconciliation r) {
-        NodeMaintenance m = r.resource();
+        MaintenanceRequest m = r.request();
         return checksDrains
-                && Intent.wants(m)
-                && !ProgressReader.hasStarted(m)
-                && Automatic.target(m)
-                        .filter(target ->
-                                !r.namespace().drains().activity().demands().containsKey(target))
-                        .isPresent();
+                && m.wants()
+                && !m.hasStarted()
+                && m.isAutomaticRoot()
+                && !r.namespace().drains().activity().demands().containsKey(m.target());
     }
 
     private boolean endsWithRestoredState(Reconciliation r) throws KubernetesException {
-        boolean neverStarted =
-                !ProgressReader.hasStarted(r.resource()) && r.memory().phases().isNew();
+        boolean neverStarted = !r.request().hasStarted() && r.memory().phases().isNew();
         return neverStarted
                 && r.resource().isMarkedForDeletion()
                 && (wouldRestoreMarkedSnapshot(r) || !unmarkedSnapshots(r).isEmpty());
@@ -84,42 +80,41 @@ record ReasonCheck(Kubernetes kubernetes, Pace pace, boolean checksDrains) {
 
     /** The pod's label leads to that snapshot, and the end removes both. */
     private boolean wouldRestoreMarkedSnapshot(Reconciliation r) throws KubernetesException {
-        if (!mayBeRestoredCopy(r.resource()) || r.resource().getSpec().isSkipShardsRestore()) {
+        if (!mayBeRestoredCopy(r.request()) || r.resource().getSpec().isSkipShardsRestore()) {
             return false;
         }
         Optional<Mark> mark = mark(r).filter(found -> found.owner().equals(r.name()));
         return mark.isPresent()
                 && kubernetes.snapshots(r.namespace().name()).stream()
-                        .noneMatch(s -> s.name().equals(mark.get().snapshot()) && isInUse(s, r.all()));
+                        .noneMatch(s -> s.name().equals(mark.get().snapshot()) && isInUse(s, r));
     }
 
     /** The next maintenance of the pod would take these for the state to restore. */
     private List<String> unmarkedSnapshots(Reconciliation r) throws KubernetesException {
-        if (!mayBeRestoredCopy(r.resource())) {
+        if (!mayBeRestoredCopy(r.request())) {
             return List.of();
         }
         Optional<String> marked = mark(r).map(Mark::snapshot);
         return kubernetes.snapshots(r.namespace().name()).stream()
                 .filter(s ->
                         s.placement().filter(p -> p.takenBy().equals(r.name())).isPresent())
-                .filter(s -> !isInUse(s, r.all()) && !marked.equals(Optional.of(s.name())))
+                .filter(s -> !isInUse(s, r) && !marked.equals(Optional.of(s.name())))
                 .map(Snapshot::name)
                 .toList();
     }
 
-    private static boolean mayBeRestoredCopy(NodeMaintenance m) {
-        return Automatic.is(m) && !Intent.hasNodeName(m) && !ProgressReader.hasBegun(m);
+    private static boolean mayBeRestoredCopy(MaintenanceRequest m) {
+        return m.automatic() && !m.isOfWorker() && !m.hasBegun();
     }
 
     private Optional<Mark> mark(Reconciliation r) throws KubernetesException {
-        String pod = r.resource().getSpec().getPodName();
+        String pod = r.request().pod();
         return Children.podOf(r.name(), pod, kubernetes.pods(r.namespace().name(), PodQuery.named(List.of(pod))))
                 .flatMap(PodFacts::mark);
     }
 
-    private static boolean isInUse(Snapshot snapshot, List<NodeMaintenance> all) {
-        return all.stream()
-                .anyMatch(m -> snapshot.isFor(m.getMetadata().getUid())
-                        || ProgressReader.snapshot(m).equals(Optional.of(snapshot.name())));
+    private static boolean isInUse(Snapshot snapshot, Reconciliation r) {
+        return r.pass().requests().stream()
+                .anyMatch(m -> snapshot.isFor(m.uid()) || m.snapshot().equals(Optional.of(snapshot.name())));
     }
 }

@@ -1,6 +1,5 @@
 package dev.redismaintenance.operator.loop;
 
-import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.cluster.pod.LeaveRequest;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.view.ClusterView;
@@ -13,9 +12,7 @@ import dev.redismaintenance.operator.observe.ReleaseSurvey;
 import dev.redismaintenance.operator.observe.TimeLimitedReader;
 import dev.redismaintenance.operator.resource.CascadingDeletion;
 import dev.redismaintenance.operator.resource.Children;
-import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.operator.resource.MaintenanceRequest;
-import dev.redismaintenance.operator.resource.ProgressReader;
 import dev.redismaintenance.operator.resource.ProgressRecord.Fact;
 import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.pod.HoldText;
@@ -49,19 +46,15 @@ public record ReleaseCheck(Kubernetes kubernetes, Supplier<ReleaseSurvey> survey
     /** Returns why the released pod has to stay, as a clause after "because". It waits for no server beyond the deadline. */
     public Optional<String> objection(String namespace, PodFacts pod, LeaveRequest.Kind kind, Instant deadline)
             throws KubernetesException {
-        List<NodeMaintenance> all = maintenances(namespace, pod);
-        Optional<NodeMaintenance> maintenance = maintenanceOf(pod, all);
+        List<MaintenanceRequest> all = maintenances(namespace, pod);
+        Optional<MaintenanceRequest> maintenance = maintenanceOf(pod, all);
         if (maintenance.isEmpty()) {
             return Optional.of("the maintenance that released it has ended");
         }
         ReleaseSurvey survey = surveys.get();
         Observer.Round round = survey.observer()
-                .begin(
-                        MaintenanceRequest.of(CascadingDeletion.ignoredIn(all)),
-                        clock.instant(),
-                        new ServerAnswers(new TimeLimitedReader(questions, clock, deadline)));
-        Situation seen = survey.look(MaintenanceRequest.of(maintenance.get(), all), pod.name(), round)
-                .situation();
+                .begin(all, clock.instant(), new ServerAnswers(new TimeLimitedReader(questions, clock, deadline)));
+        Situation seen = survey.look(maintenance.get(), pod.name(), round).situation();
         if (seen.pod()
                 .filter(cached -> cached.uid().equals(pod.uid())
                         && cached.reach().started().equals(pod.reach().started()))
@@ -131,35 +124,33 @@ public record ReleaseCheck(Kubernetes kubernetes, Supplier<ReleaseSurvey> survey
     }
 
     /** A list without the pod's maintenance is read again, because another process may have created that a moment ago. */
-    private List<NodeMaintenance> maintenances(String namespace, PodFacts pod) throws KubernetesException {
-        List<NodeMaintenance> cached = kubernetes.maintenances(namespace);
+    private List<MaintenanceRequest> maintenances(String namespace, PodFacts pod) throws KubernetesException {
+        List<MaintenanceRequest> cached = requests(namespace);
         if (maintenanceOf(pod, cached).isPresent()) {
             return cached;
         }
         kubernetes.refreshMaintenances(namespace);
-        return kubernetes.maintenances(namespace);
+        return requests(namespace);
+    }
+
+    private List<MaintenanceRequest> requests(String namespace) throws KubernetesException {
+        return MaintenanceRequest.of(CascadingDeletion.ignoredIn(kubernetes.maintenances(namespace)));
     }
 
     /** A pod without a mark is released only if it was asked to leave, for its own maintenance or that of its worker. */
-    private static Optional<NodeMaintenance> maintenanceOf(PodFacts pod, List<NodeMaintenance> all) {
-        Stream<NodeMaintenance> candidates = pod.mark().isPresent()
-                ? all.stream()
-                        .filter(m -> names(m, pod)
-                                && (ProgressReader.holds(m)
-                                        || Children.isMarkedBy(m.getMetadata().getName(), pod)))
+    private static Optional<MaintenanceRequest> maintenanceOf(PodFacts pod, List<MaintenanceRequest> all) {
+        Stream<MaintenanceRequest> candidates = pod.mark().isPresent()
+                ? all.stream().filter(m -> names(m, pod) && (m.holds() || Children.isMarkedBy(m.name(), pod)))
                 : all.stream()
-                        .filter(m -> pod.leave().request().isPresent() && ProgressReader.holds(m))
-                        .filter(m -> (names(m, pod) && !ProgressReader.is(m, Fact.SERVES))
-                                || (Intent.hasNodeName(m)
-                                        && pod.isOn(m.getSpec().getNodeName())));
-        return candidates.min(Comparator.comparing(Intent::hasNodeName)
-                .thenComparing(m -> ProgressReader.is(m, Fact.SERVES))
-                .thenComparing(m -> !ProgressReader.holds(m)));
+                        .filter(m -> pod.leave().request().isPresent() && m.holds())
+                        .filter(m -> (names(m, pod) && !m.is(Fact.SERVES))
+                                || (m.isOfWorker() && pod.isOn(m.spec().getNodeName())));
+        return candidates.min(Comparator.comparing(MaintenanceRequest::isOfWorker)
+                .thenComparing(m -> m.is(Fact.SERVES))
+                .thenComparing(m -> !m.holds()));
     }
 
-    private static boolean names(NodeMaintenance m, PodFacts pod) {
-        return !Intent.hasNodeName(m)
-                && (pod.name().equals(m.getSpec().getPodName())
-                        || Children.isMarkedBy(m.getMetadata().getName(), pod));
+    private static boolean names(MaintenanceRequest m, PodFacts pod) {
+        return !m.isOfWorker() && (pod.name().equals(m.pod()) || Children.isMarkedBy(m.name(), pod));
     }
 }

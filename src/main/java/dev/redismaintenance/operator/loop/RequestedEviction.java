@@ -76,10 +76,7 @@ record RequestedEviction(Wish wish) {
     }
 
     private List<EvictionRecord> notes() {
-        return wish.asked()
-                .owner()
-                .map(worker -> EvictionNotes.read(worker.state().evictions(), wish.now()))
-                .orElse(List.of());
+        return wish.asked().root().evictions(wish.now());
     }
 
     private boolean isOfPod(EvictionRecord note) {

@@ -3,7 +3,6 @@ package dev.redismaintenance.operator.loop;
 import dev.redismaintenance.cluster.node.ServerRun;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
-import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.operator.resource.RunNotes;
 import dev.redismaintenance.plan.ChangesByOthers;
 import dev.redismaintenance.plan.Decision;
@@ -30,7 +29,7 @@ record RunRecorder(Kubernetes kubernetes) {
                 .isPresent();
         Optional<ServerRun> run = ChangesByOthers.runRemoved(s)
                 .or(() -> rests || wasRemoved ? ChangesByOthers.runInPlace(s) : Optional.empty())
-                .filter(seen -> !Intent.dryRun(r.resource()));
+                .filter(seen -> !r.request().dryRun());
         if (run.isEmpty() || run.equals(noted) || r.lease().take(r.name()).isPresent()) {
             return;
         }

@@ -9,7 +9,6 @@ import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.operator.memory.ClientMemory;
-import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.operator.resource.ProgressReader;
 import dev.redismaintenance.operator.resource.ProgressRecord;
 import dev.redismaintenance.plan.Decision;
@@ -45,8 +44,8 @@ record StaleClientFinder(Kubernetes kubernetes, Servers servers, Clock clock, Du
     PodPlan check(Reconciliation r, PodPlan plan) {
         Situation s = plan.situation();
         ClientMemory memory = r.memory().clients();
-        boolean gaveUpSlots = Intent.wants(r.resource())
-                && !Intent.dryRun(r.resource())
+        boolean gaveUpSlots = r.request().wants()
+                && !r.request().dryRun()
                 && s.begun()
                 && !s.hasLeft()
                 && s.target().filter(Member::voter).isEmpty();

@@ -1,25 +1,24 @@
 package dev.redismaintenance.operator.loop;
 
-import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
-import dev.redismaintenance.operator.resource.Children;
-import dev.redismaintenance.operator.resource.Intent;
+import dev.redismaintenance.operator.resource.MaintenanceRequest;
 
 /** Asks Kubernetes whether anything was changed for a maintenance whose cluster cannot be observed. Its status may not show that. */
 final class StoredChanges {
     private StoredChanges() {}
 
-    static boolean exist(Kubernetes kubernetes, NodeMaintenance resource) throws KubernetesException {
-        String namespace = resource.getMetadata().getNamespace();
-        if (Intent.hasNodeName(resource)) {
-            String self = namespace + "/" + resource.getMetadata().getName();
-            String machine = resource.getSpec().getNodeName();
-            return !Children.of(resource, kubernetes.maintenances(namespace)).isEmpty()
+    static boolean exist(Kubernetes kubernetes, MaintenanceRequest request) throws KubernetesException {
+        String namespace = request.namespace();
+        if (request.isOfWorker()) {
+            String self = namespace + "/" + request.name();
+            String machine = request.spec().getNodeName();
+            return !request.parts(MaintenanceRequest.of(kubernetes.maintenances(namespace)))
+                            .isEmpty()
                     || kubernetes.cordon(machine).filter(c -> c.heldFor(self)).isPresent();
         }
         return kubernetes.snapshots(namespace).stream()
                 .flatMap(s -> s.placement().stream())
-                .anyMatch(p -> p.podName().equals(resource.getSpec().getPodName()));
+                .anyMatch(p -> p.podName().equals(request.pod()));
     }
 }

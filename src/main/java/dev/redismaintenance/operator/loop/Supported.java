@@ -1,9 +1,8 @@
 package dev.redismaintenance.operator.loop;
 
-import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.api.NodeMaintenanceSpec;
 import dev.redismaintenance.gate.GateName;
-import dev.redismaintenance.operator.resource.Intent;
+import dev.redismaintenance.operator.resource.MaintenanceRequest;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Trouble;
 import java.util.Optional;
@@ -14,9 +13,9 @@ final class Supported {
     }
 
     /** Options of entering. They may be set after the node was closed, so they do not stand in the way of leaving. */
-    static Optional<Trouble> option(NodeMaintenance resource, boolean overrides) {
-        NodeMaintenanceSpec spec = resource.getSpec();
-        if (!Intent.wants(resource)) {
+    static Optional<Trouble> option(MaintenanceRequest request, boolean overrides) {
+        NodeMaintenanceSpec spec = request.spec();
+        if (!request.wants()) {
             return Optional.empty();
         }
         if (!spec.getOverrideGates().isEmpty() && !overrides) {

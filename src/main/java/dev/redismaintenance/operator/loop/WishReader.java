@@ -117,7 +117,7 @@ record WishReader(Kubernetes kubernetes, ReleaseSurvey survey, Pace pace) {
     /** Looks the pod's operator up only if a refusal will name it. */
     private Optional<ManagingOperator> managingOperator(Reconciliation r, Situation situation) {
         Remembered.Reverted reverted = situation.remembered().reverted();
-        String pod = r.resource().getSpec().getPodName();
+        String pod = r.request().pod();
         try {
             boolean copies = !situation.remembered().repeatedCopies().isEmpty()
                     || r.request().isStalledBy(Reason.CopyRestarts);

@@ -9,6 +9,7 @@ import dev.redismaintenance.kubernetes.PodQuery;
 import dev.redismaintenance.operator.observe.WorkerObservation;
 import dev.redismaintenance.operator.observe.WorkerObserver;
 import dev.redismaintenance.operator.resource.Intent;
+import dev.redismaintenance.operator.resource.MaintenanceRequest;
 import dev.redismaintenance.operator.resource.ProgressReader;
 import dev.redismaintenance.operator.resource.ProgressRecord.Fact;
 import dev.redismaintenance.plan.Decision;
@@ -40,7 +41,7 @@ record WorkerLoop(
         try {
             r.lease().renew();
             PodQuery here = PodQuery.on(r.resource().getSpec().getNodeName());
-            Optional<List<PodFacts>> pods = kubernetes.selectsPods() && Intent.wants(r.resource())
+            Optional<List<PodFacts>> pods = kubernetes.selectsPods() && r.request().wants()
                     ? Optional.of(kubernetes.pods(r.namespace().name(), here))
                     : Optional.empty();
             seen = observer.look(r.resource(), r.all(), cordon(r.resource()), r.now());
@@ -49,7 +50,7 @@ record WorkerLoop(
                     .retainAll(seen.situation().parts().stream()
                             .map(WorkerPod::pod)
                             .toList());
-            List<Decision> decided = decide(r.resource(), seen.situation());
+            List<Decision> decided = decide(r.request(), seen.situation());
             if (needsFreshFacts(r, decided.get(0)) && isOutdated(r, here, pods)) {
                 return ReconcileResult.after(pace.afterStep());
             }
@@ -95,14 +96,12 @@ record WorkerLoop(
         }
     }
 
-    private List<Decision> decide(NodeMaintenance resource, WorkerSituation situation) {
+    private List<Decision> decide(MaintenanceRequest resource, WorkerSituation situation) {
         Optional<Trouble> unsupported = Supported.option(resource, settings.overrideGates());
         return unsupported
                 .map(trouble -> List.of(trouble.refusal()))
-                .orElseGet(() -> Intent.wants(resource)
-                        ? WorkerPlanner.enter(situation, Intent.dryRun(resource))
-                        : WorkerPlanner.leave(
-                                situation, !resource.getSpec().isSkipShardsRestore(), Intent.dryRun(resource)));
+                .orElseGet(() -> resource.wants() ? WorkerPlanner.enter(situation, resource.dryRun()) : WorkerPlanner.leave(situation,
+                        !resource.spec().isSkipShardsRestore(), resource.dryRun()));
     }
 
     /** Takes all steps among the decisions, and reports the first that was taken, or else the first decision. */
@@ -115,7 +114,7 @@ record WorkerLoop(
         Decision decision =
                 decisions.stream().filter(Decision::changes).findFirst().orElse(decisions.get(0));
         // a periodic recount leaves the status as it is
-        boolean recount = decision.reason() == Reason.CountingSlots && ProgressReader.restsOnCount(r.resource());
+        boolean recount = decision.reason() == Reason.CountingSlots && r.request().restsOnCount();
         if (recount && decision instanceof Decision.Wait) {
             return ReconcileResult.after(pace.waiting());
         }
@@ -138,7 +137,7 @@ record WorkerLoop(
         List<Decision> outcomes = runner.run(r, acts, seen, count);
         if (outcomes.isEmpty()) {
             WorkerObservation without = seen.with(seen.situation().withoutCordon());
-            return carryOut(r, without, decide(r.resource(), without.situation()));
+            return carryOut(r, without, decide(r.request(), without.situation()));
         }
         try {
             ReconcileResult result =

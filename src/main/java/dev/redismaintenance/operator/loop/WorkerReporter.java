@@ -50,14 +50,14 @@ record WorkerReporter(
             return ReconcileResult.after(pace.handover());
         }
         Decision advised = FieldAdvice.addTo(
-                GiveUpPolicy.instead(resource, decided, stalled, begun).orElse(decided), r.request());
+                GiveUpPolicy.instead(r.request(), decided, stalled, begun).orElse(decided), r.request());
         Decision decision = new BudgetWait(kubernetes).addTo(advised, r, seen);
         NodeMaintenanceStatus status =
                 WorkerReport.of(limit.latest(), seen, decision, stalled, pace.overdue(), TimeText.of(r.now()));
         List<PodFindings.Entry> findings = WorkerReport.findings(resource, seen.children());
-        ProgressRecord progress = new NextProgress(resource, decision, stalled).ofWorker(seen);
+        ProgressRecord progress = new NextProgress(r.request(), decision, stalled).ofWorker(seen);
         boolean skipped = limit.skips(status, progress);
-        boolean due = ProgressWriter.isDue(resource, progress, !skipped);
+        boolean due = ProgressWriter.isDue(r, progress, !skipped);
         boolean changed = due || !status.equals(resource.getStatus());
         Optional<ReconcileResult> deferred = changed ? leases.deferReport(r, skipped && !due) : Optional.empty();
         if (deferred.isPresent()) {

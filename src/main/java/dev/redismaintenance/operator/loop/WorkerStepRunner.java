@@ -11,7 +11,6 @@ import dev.redismaintenance.operator.resource.Automatic;
 import dev.redismaintenance.operator.resource.CascadingDeletion;
 import dev.redismaintenance.operator.resource.Children;
 import dev.redismaintenance.operator.resource.EvictionNotes;
-import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.EvictionRecord;
 import dev.redismaintenance.plan.Step;
@@ -58,7 +57,7 @@ record WorkerStepRunner(Kubernetes kubernetes, StepRunner podSteps) {
             return Optional.of(act(r, act, seen));
         } catch (KubernetesException e) {
             // a cordon that stays must not keep pods from serving again
-            if (!Intent.wants(r.resource()) && e.forbidden() && act.step() instanceof Step.UncordonNode) {
+            if (!r.request().wants() && e.forbidden() && act.step() instanceof Step.UncordonNode) {
                 warnOfRemainingCordon(r.resource(), e);
                 return Optional.empty();
             }

@@ -6,8 +6,6 @@ import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.PlannedWrite;
 import dev.redismaintenance.kubernetes.Quota;
 import dev.redismaintenance.operator.observe.WorkerObservation;
-import dev.redismaintenance.operator.resource.Automatic;
-import dev.redismaintenance.operator.resource.Children;
 import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Reason;
@@ -28,8 +26,8 @@ record WriteCheck(Kubernetes kubernetes) {
     /** Returns the plan, or the same plan with a refusal. For the pods of a drain, the maintenance of the worker has asked. */
     PodPlan ofPod(Reconciliation r, PodPlan plan) throws KubernetesException {
         boolean begins = plan.decision() instanceof Decision.Act act && act.step() instanceof Step.TakeSnapshot;
-        boolean ofDrain = Automatic.requestedBy(r.resource()).isPresent()
-                && Children.owner(r.resource(), r.all()).isPresent();
+        boolean ofDrain =
+                r.request().requestedBy().isPresent() && r.request().owner().isPresent();
         if ((!begins || ofDrain) && !plansToEnter(r.resource(), plan.decision())) {
             return plan;
         }
@@ -47,7 +45,7 @@ record WriteCheck(Kubernetes kubernetes) {
         }
         NeededWrites needed = NeededWrites.ofMachine(r.resource(), seen, r.now());
         // a drain waits for the answers, and may begin for some pods only
-        return checked(r, Automatic.requestedBy(r.resource()).isPresent() ? needed.sample() : needed, decided);
+        return checked(r, r.request().requestedBy().isPresent() ? needed.sample() : needed, decided);
     }
 
     private static boolean plansToEnter(NodeMaintenance resource, Decision decided) {
@@ -55,7 +53,7 @@ record WriteCheck(Kubernetes kubernetes) {
     }
 
     private Decision checked(Reconciliation r, NeededWrites needed, Decision decided) throws KubernetesException {
-        String prefix = Intent.dryRun(r.resource()) ? "dry run: it would be refused: " : "";
+        String prefix = r.request().dryRun() ? "dry run: it would be refused: " : "";
         return obstacle(r.namespace().name(), needed)
                 .<Decision>map(
                         trouble -> new Decision.Refuse(trouble.reason(), prefix + trouble.message(), decided.gates()))

@@ -10,7 +10,7 @@ import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.slots.Transfer;
 import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.operator.resource.Intent;
-import dev.redismaintenance.operator.resource.ProgressReader;
+import dev.redismaintenance.operator.resource.MaintenanceRequest;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Remembered.Reverted;
 import dev.redismaintenance.plan.Situation;
@@ -79,7 +79,7 @@ public final class RevertedChanges {
             this.node = s.node();
             this.owned = s.target().map(RevertedChanges::claimedBy).orElse(SlotRanges.NONE);
             // the record of the progress carries the refusal over a restart
-            if (ProgressReader.stalledBy(resource, Reason.UndoneByOthers)) {
+            if (MaintenanceRequest.of(resource).isStalledBy(Reason.UndoneByOthers)) {
                 refilled.times.addAll(Collections.nCopies(ROUNDS, now));
             }
         }

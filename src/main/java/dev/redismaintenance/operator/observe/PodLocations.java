@@ -1,16 +1,13 @@
 package dev.redismaintenance.operator.observe;
 
 import dev.redismaintenance.api.EvictPods;
-import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.view.Placement;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.PodQuery;
-import dev.redismaintenance.operator.resource.Automatic;
 import dev.redismaintenance.operator.resource.Children;
-import dev.redismaintenance.operator.resource.EvictionNotes;
-import dev.redismaintenance.operator.resource.Intent;
+import dev.redismaintenance.operator.resource.MaintenanceRequest;
 import dev.redismaintenance.plan.EvictionRecord;
 import dev.redismaintenance.plan.EvictionRecord.Purpose;
 import dev.redismaintenance.plan.Scope;
@@ -37,24 +34,24 @@ public final class PodLocations {
     }
 
     /** Returns the locations by pod name. The cause of unreadiness costs a request, and is read only for a pod that is awaited. */
-    public Map<String, PodLocation> of(List<NodeMaintenance> children, List<EvictionRecord> asked)
+    public Map<String, PodLocation> of(List<MaintenanceRequest> children, List<EvictionRecord> asked)
             throws KubernetesException {
         if (children.isEmpty()) {
             return Map.of();
         }
-        String namespace = children.get(0).getMetadata().getNamespace();
+        String namespace = children.get(0).namespace();
         List<PodFacts> pods = podsOf(namespace, children);
         Map<String, PodLocation> locations = new HashMap<>();
-        for (NodeMaintenance child : children) {
+        for (MaintenanceRequest child : children) {
             Optional<PodFacts> found = podOf(child, pods);
             if (found.isPresent()) {
                 PodFacts pod = found.get();
-                boolean awaited = Children.scope(child) == Scope.MOVE
+                boolean awaited = child.scope() == Scope.MOVE
                         || asked.stream()
-                                .anyMatch(e -> e.pod().equals(child.getSpec().getPodName())
+                                .anyMatch(e -> e.pod().equals(child.pod())
                                         && e.age().compareTo(EvictionPolicy.DRAIN_TIME) >= 0);
                 locations.put(
-                        child.getSpec().getPodName(),
+                        child.pod(),
                         new PodLocation(
                                 pod.uid(),
                                 pod.kubernetesNode(),
@@ -69,7 +66,7 @@ public final class PodLocations {
     }
 
     /** A pod that was recreated under another name is known only by its mark, so it is read in a second step. */
-    private List<PodFacts> podsOf(String namespace, List<NodeMaintenance> children) throws KubernetesException {
+    private List<PodFacts> podsOf(String namespace, List<MaintenanceRequest> children) throws KubernetesException {
         PodSearch search = new PodSearch(kubernetes, namespace, named(children));
         search.widen(PodQuery.named(children.stream()
                 .flatMap(c -> podOf(c, search.pods()).stream())
@@ -78,33 +75,30 @@ public final class PodLocations {
         return search.pods();
     }
 
-    private static PodQuery named(List<NodeMaintenance> children) {
-        return PodQuery.named(
-                children.stream().map(child -> child.getSpec().getPodName()).toList());
+    private static PodQuery named(List<MaintenanceRequest> children) {
+        return PodQuery.named(children.stream().map(child -> child.pod()).toList());
     }
 
-    private static Optional<PodFacts> podOf(NodeMaintenance child, List<PodFacts> pods) {
-        return Children.podOf(child.getMetadata().getName(), child.getSpec().getPodName(), pods);
+    private static Optional<PodFacts> podOf(MaintenanceRequest child, List<PodFacts> pods) {
+        return Children.podOf(child.name(), child.pod(), pods);
     }
 
     public EvictionPolicy evicting(
-            NodeMaintenance resource,
-            List<NodeMaintenance> children,
+            MaintenanceRequest worker,
+            List<MaintenanceRequest> children,
             Map<String, PodLocation> locations,
             EvictionSettings settings,
             Instant now)
             throws KubernetesException {
-        EvictPods evictPods = Objects.requireNonNullElse(resource.getSpec().getEvictPods(), EvictPods.WhenNeeded);
-        boolean returning =
-                !Intent.wants(resource) && !resource.getSpec().isSkipShardsRestore() && evictPods != EvictPods.Never;
-        String machine = resource.getSpec().getNodeName();
-        Set<String> unowned = evictPods == EvictPods.Always
-                ? unowned(resource.getMetadata().getNamespace(), PodQuery.on(machine))
-                : Set.of();
+        EvictPods evictPods = Objects.requireNonNullElse(worker.spec().getEvictPods(), EvictPods.WhenNeeded);
+        boolean returning = !worker.wants() && !worker.spec().isSkipShardsRestore() && evictPods != EvictPods.Never;
+        String machine = worker.spec().getNodeName();
+        Set<String> unowned =
+                evictPods == EvictPods.Always ? unowned(worker.namespace(), PodQuery.on(machine)) : Set.of();
 
-        List<EvictionRecord> asked = EvictionNotes.read(resource, now);
+        List<EvictionRecord> asked = worker.evictions(now);
         boolean newNodes =
-                settings.waitsForNewNodes() && (Automatic.is(resource) || awaitsAutoscaler(resource, children, asked));
+                settings.waitsForNewNodes() && (worker.automatic() || awaitsAutoscaler(worker, children, asked));
         return new EvictionPolicy(
                 evictPods != EvictPods.Never,
                 evictPods == EvictPods.Always,
@@ -112,36 +106,34 @@ public final class PodLocations {
                 asked,
                 returning ? returning(machine, children, locations) : Set.of(),
                 newNodes ? settings.rescheduleTimeout() : Duration.ZERO,
-                awaitsHome(resource, now));
+                awaitsHome(worker, now));
     }
 
     /** Only with the webhook can the worker get its next maintenance meanwhile. A person who deletes a maintenance wants it gone. */
-    private static boolean awaitsHome(NodeMaintenance resource, Instant now) {
-        return Automatic.requestedBy(resource).isPresent()
-                && !Automatic.declined(resource)
-                && Optional.ofNullable(resource.getMetadata().getDeletionTimestamp())
-                        .filter(ended -> now.isBefore(Instant.parse(ended).plus(DrainPlanner.AWAY)))
+    private static boolean awaitsHome(MaintenanceRequest worker, Instant now) {
+        return worker.requestedBy().isPresent()
+                && !worker.state().declined()
+                && worker.state()
+                        .deleted()
+                        .filter(ended -> now.isBefore(ended.plus(DrainPlanner.AWAY)))
                         .isPresent();
     }
 
     /** Reads the Kubernetes Nodes only for a moved pod that has used up its usual time, because there may be thousands. */
     private boolean awaitsAutoscaler(
-            NodeMaintenance resource, List<NodeMaintenance> children, List<EvictionRecord> asked)
+            MaintenanceRequest worker, List<MaintenanceRequest> children, List<EvictionRecord> asked)
             throws KubernetesException {
         Set<String> late = asked.stream()
                 .filter(e -> e.purpose() == Purpose.MOVE && e.age().compareTo(EvictionPolicy.START_TIMEOUT) >= 0)
                 .map(EvictionRecord::pod)
                 .collect(Collectors.toSet());
-        List<NodeMaintenance> moving = children.stream()
-                .filter(child -> Children.scope(child) == Scope.MOVE
-                        && late.contains(child.getSpec().getPodName()))
+        List<MaintenanceRequest> moving = children.stream()
+                .filter(child -> child.scope() == Scope.MOVE && late.contains(child.pod()))
                 .toList();
-        if (moving.isEmpty()
-                || !Intent.wants(resource)
-                || asked.stream().anyMatch(e -> e.purpose() == Purpose.GIVEN_UP)) {
+        if (moving.isEmpty() || !worker.wants() || asked.stream().anyMatch(e -> e.purpose() == Purpose.GIVEN_UP)) {
             return false;
         }
-        String namespace = resource.getMetadata().getNamespace();
+        String namespace = worker.namespace();
         Optional<PodFacts> pod = podOf(moving.get(0), podsOf(namespace, moving)).filter(p -> !p.ready());
         return pod.isPresent()
                 && kubernetes.elsewhere(namespace, pod.get().name()).autoscaled();
@@ -158,14 +150,14 @@ public final class PodLocations {
      * Returns the pods that should return to the worker, which costs one restart while they serve nothing. A pod that has lost its node ID
      * would copy its shard again, or find the files of the forgotten ID on that worker. One without a volume claim always loses it.
      */
-    private Set<String> returning(String machine, List<NodeMaintenance> children, Map<String, PodLocation> locations)
+    private Set<String> returning(String machine, List<MaintenanceRequest> children, Map<String, PodLocation> locations)
             throws KubernetesException {
         if (locations.values().stream()
                 .allMatch(location ->
                         location.machine().filter(m -> !m.equals(machine)).isEmpty())) {
             return Set.of();
         }
-        String namespace = children.get(0).getMetadata().getNamespace();
+        String namespace = children.get(0).namespace();
         List<PodFacts> pods = podsOf(namespace, children);
         Set<String> withNewId = kubernetes.snapshots(namespace).stream()
                 .filter(snapshot -> !snapshot.predecessors().isEmpty())
@@ -173,12 +165,12 @@ public final class PodLocations {
                 .map(Placement::podName)
                 .collect(Collectors.toSet());
         return children.stream()
-                .filter(child -> !withNewId.contains(child.getSpec().getPodName()) && !Intent.dryRun(child))
+                .filter(child -> !withNewId.contains(child.pod()) && !child.dryRun())
                 .filter(child -> podOf(child, pods)
                         .filter(pod -> !pod.volumes().isEmpty()
                                 && pod.reach().controller().isPresent())
                         .isPresent())
-                .map(child -> child.getSpec().getPodName())
+                .map(child -> child.pod())
                 .collect(Collectors.toSet());
     }
 }

@@ -33,7 +33,7 @@ final class RequestedSnapshots {
     /** Empty where none is asked for. */
     Optional<WantedSnapshot> look(MaintenanceRequest self, List<MaintenanceRequest> all) throws KubernetesException {
         String name = self.spec().getTakeSnapshot();
-        if (name.isEmpty() || self.wants() || self.state().deleted()) {
+        if (name.isEmpty() || self.wants() || self.isDeleted()) {
             return Optional.empty();
         }
         String namespace = self.namespace();

@@ -12,10 +12,8 @@ import dev.redismaintenance.operator.memory.KnownClusters;
 import dev.redismaintenance.operator.memory.OperatorMemory;
 import dev.redismaintenance.operator.resource.Automatic;
 import dev.redismaintenance.operator.resource.Children;
-import dev.redismaintenance.operator.resource.EvictionNotes;
 import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.operator.resource.MaintenanceRequest;
-import dev.redismaintenance.operator.resource.ProgressReader;
 import dev.redismaintenance.operator.resource.ProgressRecord;
 import dev.redismaintenance.operator.resource.ProgressRecord.Fact;
 import dev.redismaintenance.operator.resource.StatusQuote;
@@ -37,7 +35,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -88,33 +85,29 @@ public final class WorkerObserver {
             throws KubernetesException {
         String worker = resource.getSpec().getNodeName();
         List<NodeMaintenance> children = Children.of(resource, all);
-        Map<String, PodLocation> located = locations.of(children, EvictionNotes.read(resource, now));
-        List<Snapshot> snapshots = children.isEmpty()
-                ? List.of()
-                : kubernetes.snapshots(resource.getMetadata().getNamespace());
+        List<MaintenanceRequest> requests = MaintenanceRequest.of(all);
+        MaintenanceRequest self = MaintenanceRequest.of(resource);
+        Map<String, PodLocation> located = locations.of(self.parts(requests), self.evictions(now));
+        List<Snapshot> snapshots = children.isEmpty() ? List.of() : kubernetes.snapshots(self.namespace());
         List<WorkerPod> parts = children.stream()
                 .map(child -> part(child, resource, snapshots, located))
                 .toList();
-        EvictionPolicy evictions = locations.evicting(resource, children, located, settings, now);
+        EvictionPolicy evictions = locations.evicting(self, self.parts(requests), located, settings, now);
         PendingPods.Found coming;
         if (!Intent.wants(resource)) {
             coming = Intent.dryRun(resource)
                     ? pending.returning(resource, all, parts, now)
                     : PendingPods.Found.unobserved(List.of());
         } else {
-            coming = entering(
-                    new Entering(MaintenanceRequest.of(resource, all), MaintenanceRequest.of(all), evictions, now),
-                    parts,
-                    cordon.isPresent());
+            coming = entering(new Entering(self, requests, evictions, now), parts, cordon.isPresent());
         }
-        ProgressRecord progress = ProgressReader.record(resource);
+        ProgressRecord progress = self.progress();
         boolean closed = progress.is(Fact.CLOSED);
         boolean over = progress.is(Fact.UNDONE);
         boolean uncordoned = cordon.filter(c -> !c.unschedulable()).isPresent() && progress.is(Fact.UNCORDONED);
         WorkerSituation situation = new WorkerSituation(
                 worker,
-                resource.getMetadata().getNamespace() + "/"
-                        + resource.getMetadata().getName(),
+                self.namespace() + "/" + self.name(),
                 cordon,
                 Stream.concat(parts.stream(), coming.pods().stream().map(WorkerPod::ahead))
                         .toList(),
@@ -177,30 +170,26 @@ public final class WorkerObserver {
 
     private static WorkerPod part(
             NodeMaintenance child, NodeMaintenance owner, List<Snapshot> snapshots, Map<String, PodLocation> located) {
-        boolean visits = snapshots.stream()
-                .flatMap(s -> s.record().of(child.getMetadata().getUid()).stream())
-                .anyMatch(PodRecord.Entry::visits);
-        String pod = child.getSpec().getPodName();
-        Function<Boolean, WorkerPod> part = told -> new WorkerPod(
-                pod,
-                ProgressReader.of(child),
-                child.getMetadata().getDeletionTimestamp() != null,
-                told,
-                ProgressReader.record(child)
-                        .stalledBy()
-                        .or(() ->
-                                Optional.of(Reason.BudgetRefuses).filter(any -> ProgressReader.is(child, Fact.BUDGET))),
-                StatusQuote.message(child),
-                Children.scope(child) == Scope.MOVE,
-                ProgressReader.is(child, Fact.SERVES),
-                visits,
-                Optional.ofNullable(located.get(pod)));
-        WorkerPod known = part.apply(Children.knows(child, owner));
+        MaintenanceRequest m = MaintenanceRequest.of(child);
+        boolean visits =
+                snapshots.stream().flatMap(s -> s.record().of(m.uid()).stream()).anyMatch(PodRecord.Entry::visits);
         // a dry run of the end stops a pod that is still on its way in
-        boolean toStop = known.entering()
+        boolean toStop = m.stage().enters()
                 && !Intent.wants(owner)
                 && Intent.dryRun(owner)
-                && !child.getSpec().isDryRun();
-        return toStop ? part.apply(false) : known;
+                && !m.spec().isDryRun();
+        return new WorkerPod(
+                m.pod(),
+                m.stage(),
+                m.isDeleted(),
+                Children.knows(child, owner) && !toStop,
+                m.is(Fact.BUDGET)
+                        ? Optional.of(Reason.BudgetRefuses)
+                        : m.progress().stalledBy(),
+                StatusQuote.message(child),
+                m.scope() == Scope.MOVE,
+                m.is(Fact.SERVES),
+                visits,
+                Optional.ofNullable(located.get(m.pod())));
     }
 }

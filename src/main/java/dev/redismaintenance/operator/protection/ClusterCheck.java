@@ -16,6 +16,7 @@ import dev.redismaintenance.operator.loop.DrainPreview;
 import dev.redismaintenance.operator.memory.ServerAnswers;
 import dev.redismaintenance.operator.report.EventReason;
 import dev.redismaintenance.operator.resource.Intent;
+import dev.redismaintenance.operator.resource.MaintenanceRequest;
 import dev.redismaintenance.operator.resource.ProgressReader;
 import dev.redismaintenance.operator.resource.ProgressRecord.Fact;
 import dev.redismaintenance.plan.Reason;
@@ -162,8 +163,9 @@ public record ClusterCheck(
         List<PodFacts> pods = Stream.concat(own.stream(), view.pods()).toList();
         Set<String> names = pods.stream().map(PodFacts::name).collect(Collectors.toSet());
         Stream<String> begun = kubernetes.maintenances(namespace).stream()
-                .filter(m ->
-                        !Intent.hasNodeName(m) && ProgressReader.hasBegun(m) && !ProgressReader.is(m, Fact.RESTORED))
+                .filter(m -> !Intent.hasNodeName(m)
+                        && MaintenanceRequest.of(m).hasBegun()
+                        && !ProgressReader.is(m, Fact.RESTORED))
                 .map(m -> m.getSpec().getPodName())
                 .filter(names::contains);
         return Stream.concat(pods.stream().filter(pod -> pod.mark().isPresent()).map(PodFacts::name), begun)

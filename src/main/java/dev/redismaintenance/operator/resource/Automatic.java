@@ -2,7 +2,6 @@ package dev.redismaintenance.operator.resource;
 
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.cluster.pod.LeaveRequest;
-import dev.redismaintenance.plan.DrainTarget;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -44,16 +43,6 @@ public final class Automatic {
                 && requestedBy(m)
                         .filter(kind -> kind != LeaveRequest.Kind.Drain)
                         .isPresent();
-    }
-
-    /** Returns the worker or pod whose request has started the maintenance. That of a worker's pod has an owner instead. */
-    public static Optional<DrainTarget> target(NodeMaintenance m) {
-        if (ofSinglePod(m)) {
-            return Optional.of(new DrainTarget.Pod(m.getSpec().getPodName()));
-        }
-        return is(m) && Intent.hasNodeName(m)
-                ? Optional.of(new DrainTarget.Worker(m.getSpec().getNodeName()))
-                : Optional.empty();
     }
 
     public static Optional<String> podUid(NodeMaintenance m) {

@@ -24,11 +24,7 @@ public final class EvictionNotes {
 
     private EvictionNotes() {}
 
-    public static List<EvictionRecord> read(NodeMaintenance resource, Instant now) {
-        return read(text(resource), now);
-    }
-
-    public static List<EvictionRecord> read(String text, Instant now) {
+    static List<EvictionRecord> read(String text, Instant now) {
         return Arrays.stream(text.split(","))
                 .flatMap(entry -> parse(entry.strip().split("/"), now).stream())
                 .toList();
@@ -45,7 +41,7 @@ public final class EvictionNotes {
                 .collect(Collectors.joining(","));
     }
 
-    public static String text(NodeMaintenance resource) {
+    static String text(NodeMaintenance resource) {
         return Intent.annotation(resource, ANNOTATION).orElse("");
     }
 

@@ -10,6 +10,7 @@ import dev.redismaintenance.gate.Overrides;
 import dev.redismaintenance.operator.resource.ProgressRecord.Fact;
 import dev.redismaintenance.operator.resource.ProgressRecord.Text;
 import dev.redismaintenance.plan.DrainTarget;
+import dev.redismaintenance.plan.EvictionRecord;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Request;
 import dev.redismaintenance.plan.Scope;
@@ -44,6 +45,10 @@ public record MaintenanceRequest(
         Optional<MaintenanceRequest> owner,
         State state) {
 
+    /** The reasons of refusals that depend on the counted contents of slots. */
+    private static final Set<Reason> REFUSALS_FROM_COUNTS =
+            Set.of(Reason.InsufficientCapacity, Reason.KeyTooBig, Reason.LibrariesMissing);
+
     public static final Comparator<MaintenanceRequest> OLDEST_FIRST =
             Comparator.comparing(MaintenanceRequest::created).thenComparing(MaintenanceRequest::uid);
 
@@ -53,6 +58,7 @@ public record MaintenanceRequest(
      * @param requestedBy the kind of the request that the webhook has refused
      * @param turn the place of a pod among those of its worker
      * @param deadline the program that removes the worker waits only for minutes
+     * @param podUid tells a single pod that was asked to leave from its successor
      */
     public record Origin(
             boolean automatic,
@@ -60,22 +66,23 @@ public record MaintenanceRequest(
             Scope scope,
             int turn,
             boolean deadline,
+            Optional<String> podUid,
             Overrides overrides) {}
 
     /**
      * What is stored about the request.
      *
      * @param generation empty if no resource exists
-     * @param holds other requests have to respect it
+     * @param declined a person has deleted the automatic maintenance
      * @param byEarlierVersion a version has worked on it that kept nodes from promotion
      * @param goingHome the UIDs of the pods that a worker wants to evict for their return
      * @param evictions the {@link EvictionNotes} of a worker
      */
     public record State(
             Optional<Long> generation,
-            boolean deleted,
+            Optional<Instant> deleted,
+            boolean declined,
             Stage stage,
-            boolean holds,
             ProgressRecord progress,
             Set<String> goingHome,
             String evictions,
@@ -84,9 +91,9 @@ public record MaintenanceRequest(
 
         private static final State UNSAVED = new State(
                 Optional.empty(),
+                Optional.empty(),
                 false,
                 Stage.ENTERING,
-                true,
                 ProgressRecord.NONE,
                 Set.of(),
                 "",
@@ -110,8 +117,13 @@ public record MaintenanceRequest(
                 .toList();
     }
 
+    /** Reads a resource without its owner. */
+    public static MaintenanceRequest of(NodeMaintenance m) {
+        return read(m, Optional.empty());
+    }
+
     public static MaintenanceRequest of(NodeMaintenance m, List<NodeMaintenance> all) {
-        return read(m, Children.owner(m, all).map(owner -> read(owner, Optional.empty())));
+        return read(m, Children.owner(m, all).map(MaintenanceRequest::of));
     }
 
     private static MaintenanceRequest read(NodeMaintenance m, Optional<MaintenanceRequest> owner) {
@@ -128,13 +140,14 @@ public record MaintenanceRequest(
                         Children.scope(m),
                         Children.turn(m),
                         Automatic.hasDeadline(m),
+                        Automatic.podUid(m),
                         OverrideRequest.of(m)),
                 owner,
                 new State(
                         Optional.ofNullable(meta.getGeneration()),
-                        m.isMarkedForDeletion(),
+                        Optional.ofNullable(meta.getDeletionTimestamp()).map(Instant::parse),
+                        Automatic.declined(m),
                         ProgressReader.of(m),
-                        ProgressReader.holds(m),
                         ProgressReader.record(m),
                         GoingHomeNotes.of(m),
                         EvictionNotes.text(m),
@@ -147,14 +160,15 @@ public record MaintenanceRequest(
         NodeMaintenanceSpec spec = new NodeMaintenanceSpec();
         spec.setNodeName(worker);
         Optional<LeaveRequest.Kind> kind = Optional.of(LeaveRequest.Kind.Drain).filter(drain -> webhook);
-        Origin origin = new Origin(true, kind, Scope.MACHINE, 0, false, Overrides.NONE);
+        Origin origin = new Origin(true, kind, Scope.MACHINE, 0, false, Optional.empty(), Overrides.NONE);
         return new MaintenanceRequest(
                 namespace, worker, worker, TimeText.of(now), spec, origin, Optional.empty(), State.UNSAVED);
     }
 
     /** Returns what this request of a worker asks of one of its pods. */
     public MaintenanceRequest forPod(String pod) {
-        Origin last = new Origin(automatic(), requestedBy(), Scope.PART, Integer.MAX_VALUE, false, Overrides.NONE);
+        Origin last = new Origin(
+                automatic(), requestedBy(), Scope.PART, Integer.MAX_VALUE, false, Optional.empty(), Overrides.NONE);
         return new MaintenanceRequest(
                 namespace,
                 name + "-" + pod,
@@ -164,6 +178,16 @@ public record MaintenanceRequest(
                 last,
                 Optional.of(this),
                 State.UNSAVED);
+    }
+
+    /** Returns the requests of a worker's pods that have a NodeMaintenance, in the order of their turns. */
+    public List<MaintenanceRequest> parts(List<MaintenanceRequest> all) {
+        return all.stream()
+                .filter(part -> part.isPartOf(this))
+                .sorted(Comparator.comparing(
+                                (MaintenanceRequest part) -> part.origin().turn())
+                        .thenComparing(MaintenanceRequest::name))
+                .toList();
     }
 
     /** Returns what this request of a worker asks of the pods that it has found, and that have no NodeMaintenance yet. */
@@ -181,8 +205,21 @@ public record MaintenanceRequest(
         off.setMode(Mode.Off);
         off.setDryRun(true);
         State ending = new State(
-                state.generation(), false, Stage.RETURNING, false, progress(), Set.of(), "", state.run(), false);
+                state.generation(),
+                Optional.empty(),
+                false,
+                Stage.RETURNING,
+                progress(),
+                Set.of(),
+                "",
+                state.run(),
+                false);
         return new MaintenanceRequest(namespace, name, uid, created, off, origin, owner, ending);
+    }
+
+    /** Returns the evictions that the request of a worker has asked for. */
+    public List<EvictionRecord> evictions(Instant now) {
+        return EvictionNotes.read(state.evictions(), now);
     }
 
     /** Returns whether a NodeMaintenance exists for it. */
@@ -192,7 +229,7 @@ public record MaintenanceRequest(
 
     /** Returns whether the resource has what its present spec asks for: it is in maintenance, or restored. */
     public boolean isReady() {
-        return (stage() == Stage.RELEASED || stage() == Stage.ENDED) && !state.deleted();
+        return (stage() == Stage.RELEASED || stage() == Stage.ENDED) && !isDeleted();
     }
 
     /** Returns whether the present spec is stalled for this reason. */
@@ -200,12 +237,16 @@ public record MaintenanceRequest(
         return isAnswered() && progress().stalledBy().equals(Optional.of(reason));
     }
 
+    public boolean isDeleted() {
+        return state.deleted().isPresent();
+    }
+
     public boolean wants() {
-        return !state.deleted() && spec.getMode().enters();
+        return !isDeleted() && spec.getMode().enters();
     }
 
     public boolean dryRun() {
-        return spec.isDryRun() && !state.deleted();
+        return spec.isDryRun() && !isDeleted();
     }
 
     public boolean isOfWorker() {
@@ -271,6 +312,11 @@ public record MaintenanceRequest(
         return isSaved() ? this : root();
     }
 
+    /** Returns whether the check of the drains begins and ends the request. Those of a worker's pods follow their owner. */
+    public boolean isAutomaticRoot() {
+        return isOfSinglePod() || (automatic() && isOfWorker());
+    }
+
     public boolean isUpdate() {
         return requestedBy().equals(Optional.of(LeaveRequest.Kind.Update));
     }
@@ -279,8 +325,33 @@ public record MaintenanceRequest(
         return state.stage();
     }
 
+    /** Returns whether other requests must respect this one: it is not given up, and a dry run counts only if it had begun. */
     public boolean holds() {
-        return state.holds();
+        return wants() && (!spec.isDryRun() || hasBegun() || !isSaved()) && !givenUp();
+    }
+
+    /** Returns whether the present spec was refused for good. Nothing is done until someone changes it. */
+    public boolean givenUp() {
+        return spec.isGiveUpWhenRefused() && stage() == Stage.GIVEN_UP;
+    }
+
+    /** Returns whether an operator has worked on the resource. */
+    public boolean hasStarted() {
+        return !progress().equals(ProgressRecord.NONE);
+    }
+
+    public boolean hasBegun() {
+        return snapshot().isPresent();
+    }
+
+    /** Returns whether the present spec has the result of a dry run, or a refusal that depends on the counted contents of slots. */
+    public boolean restsOnCount() {
+        return stage() == Stage.PLANNED
+                || (stage().stalled()
+                        && progress()
+                                .stalledBy()
+                                .filter(why -> dryRun() || REFUSALS_FROM_COUNTS.contains(why))
+                                .isPresent());
     }
 
     public ProgressRecord progress() {

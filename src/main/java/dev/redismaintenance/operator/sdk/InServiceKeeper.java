@@ -1,15 +1,12 @@
 package dev.redismaintenance.operator.sdk;
 
-import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.PodQuery;
 import dev.redismaintenance.operator.report.RefusalEvents;
-import dev.redismaintenance.operator.resource.Automatic;
 import dev.redismaintenance.operator.resource.Children;
-import dev.redismaintenance.operator.resource.Intent;
-import dev.redismaintenance.operator.resource.ProgressReader;
+import dev.redismaintenance.operator.resource.MaintenanceRequest;
 import dev.redismaintenance.operator.resource.ProgressRecord.Fact;
 import dev.redismaintenance.plan.pod.InService;
 import dev.redismaintenance.snapshot.NodeLocator;
@@ -58,26 +55,27 @@ public final class InServiceKeeper {
      * and a StatefulSet with OrderedReady would not update one.
      */
     private boolean staysInService(String namespace, PodFacts pod) throws KubernetesException {
-        List<NodeMaintenance> its = kubernetes.maintenances(namespace).stream()
-                .filter(m -> pod.name().equals(m.getSpec().getPodName()) || Children.isMarkedBy(m.getMetadata().getName(), pod))
-                .filter(m -> Intent.wants(m) ? !ProgressReader.is(m, Fact.SERVES) : !ProgressReader.is(m, Fact.RESTORED) || Automatic.is(m))
+        List<MaintenanceRequest> its = MaintenanceRequest.of(kubernetes.maintenances(namespace)).stream()
+                .filter(m -> pod.name().equals(m.pod()) || Children.isMarkedBy(m.name(), pod))
+                .filter(m -> m.wants() ? !m.is(Fact.SERVES) : !m.is(Fact.RESTORED) || m.automatic())
                         .toList();
-        return !its.isEmpty() && its.stream().allMatch(m -> Automatic.requestedBy(m).isPresent());
+        return !its.isEmpty() && its.stream().allMatch(m -> m.requestedBy().isPresent());
     }
 
     private boolean begun(String namespace, PodFacts pod) throws KubernetesException {
-        List<NodeMaintenance> unfinished = kubernetes.maintenances(namespace).stream().filter(m -> !Intent.hasNodeName(m))
-                .filter(m -> Intent.wants(m) ? !ProgressReader.is(m, Fact.SERVES) : !ProgressReader.is(m, Fact.RESTORED)).toList();
-        List<NodeMaintenance> its = unfinished.stream().filter(m -> pod.name().equals(m.getSpec().getPodName())).toList();
+        List<MaintenanceRequest> unfinished = MaintenanceRequest.of(kubernetes.maintenances(namespace)).stream()
+                .filter(m -> !m.isOfWorker())
+                .filter(m -> m.wants() ? !m.is(Fact.SERVES) : !m.is(Fact.RESTORED)).toList();
+        List<MaintenanceRequest> its = unfinished.stream().filter(m -> pod.name().equals(m.pod())).toList();
         boolean renamed = its.isEmpty() && pod.mark().isEmpty() && pod.reach().controller().filter(c -> !c.statefulSet()).isPresent();
-        List<NodeMaintenance> asked = renamed ? unfinished : its;
+        List<MaintenanceRequest> asked = renamed ? unfinished : its;
         if (asked.isEmpty()) {
             return false;
         }
-        Set<String> uids = asked.stream().map(m -> m.getMetadata().getUid()).collect(Collectors.toSet());
+        Set<String> uids = asked.stream().map(m -> m.uid()).collect(Collectors.toSet());
         List<Snapshot> recorded = kubernetes.snapshots(namespace).stream()
                 .filter(s -> uids.stream().anyMatch(s::isFor)).toList();
-        return renamed ? madeAnew(namespace, pod, recorded) : !recorded.isEmpty() || its.stream().anyMatch(ProgressReader::hasBegun);
+        return renamed ? madeAnew(namespace, pod, recorded) : !recorded.isEmpty() || its.stream().anyMatch(MaintenanceRequest::hasBegun);
     }
 
     /** Its maintenance was begun in a pod of another name, and has not marked this one yet. */

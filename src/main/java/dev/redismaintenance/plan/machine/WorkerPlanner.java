@@ -98,7 +98,8 @@ public final class WorkerPlanner {
                 () -> p.out(restore),
                 dryRun
                         ? List.of(
-                                () -> p.tell(Reason.LeavingNodes, WorkerPod::entering),
+                                () -> p.tell(
+                                        Reason.LeavingNodes, pod -> pod.stage().enters()),
                                 one(p::counting),
                                 one(() -> p.leavingPlanned(restore)),
                                 comeBack)

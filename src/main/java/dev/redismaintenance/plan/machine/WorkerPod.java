@@ -45,11 +45,6 @@ public record WorkerPod(
         return stage != Stage.PENDING;
     }
 
-    /** Returns whether it is on its way into maintenance, or stalled there. */
-    public boolean entering() {
-        return begun() && !stage.returns() && !stage.servesNothing() && stage != Stage.PLANNED;
-    }
-
     /** Returns whether a person has set its NodeMaintenance to Off. */
     public boolean switchedOff() {
         return !ending && stage.returns();

@@ -71,9 +71,25 @@ class RequestOrderTest {
                 name,
                 TimeText.of(Instant.ofEpochSecond(requests.size())),
                 spec,
-                new Origin(true, Optional.of(LeaveRequest.Kind.Drain), Scope.PART, 1, false, Overrides.NONE),
+                new Origin(
+                        true,
+                        Optional.of(LeaveRequest.Kind.Drain),
+                        Scope.PART,
+                        1,
+                        false,
+                        Optional.empty(),
+                        Overrides.NONE),
                 owner,
-                new State(Optional.of(1L), false, stage, true, progress, Set.of(), "", Optional.empty(), false));
+                new State(
+                        Optional.of(1L),
+                        Optional.empty(),
+                        false,
+                        stage,
+                        progress,
+                        Set.of(),
+                        "",
+                        Optional.empty(),
+                        false));
     }
 
     private static PodFacts pod(MaintenanceRequest m, String worker, boolean closed) {

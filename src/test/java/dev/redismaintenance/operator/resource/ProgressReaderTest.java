@@ -12,7 +12,6 @@ import dev.redismaintenance.operator.simulation.world.World;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Stage;
 import io.fabric8.kubernetes.client.utils.Serialization;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -48,7 +47,7 @@ class ProgressReaderTest {
         changed.getStatus().getConditions().forEach(condition -> condition.setReason(Reason.WaitingForTurn.name()));
         assertEquals(Stage.RELEASED, ProgressReader.of(changed));
         changed.setStatus(null);
-        assertTrue(MaintenanceRequest.of(changed, List.of()).releases());
+        assertTrue(MaintenanceRequest.of(changed).releases());
     }
 
     @Test
@@ -64,6 +63,17 @@ class ProgressReaderTest {
     }
 
     @Test
+    void a_status_with_a_reason_that_this_version_does_not_know_releases_nothing() {
+        enter();
+        NodeMaintenance earlier = resource();
+        earlier.getMetadata().setAnnotations(Map.of());
+        earlier.getStatus().getConditions().forEach(condition -> condition.setReason("Unheard"));
+
+        assertFalse(MaintenanceRequest.of(earlier).releases());
+        assertFalse(ProgressReader.of(earlier).servesNothing());
+    }
+
+    @Test
     void a_release_by_an_earlier_operator_pod_counts_although_the_record_is_older() {
         world.kubernetes.apply("patch", "cache-0", spec -> {});
         world.untilReady(operator, "patch", Reason.InMaintenance);
@@ -72,7 +82,7 @@ class ProgressReaderTest {
         String older =
                 ProgressText.write(released, entering, world.clock().instant().minusSeconds(60));
         released.getMetadata().setAnnotations(Map.of(NodeMaintenance.PROGRESS, older));
-        assertTrue(MaintenanceRequest.of(released, List.of()).releases());
+        assertTrue(MaintenanceRequest.of(released).releases());
     }
 
     @Test
@@ -82,9 +92,9 @@ class ProgressReaderTest {
         copy.setStatus(null);
         String uid = copy.getMetadata().getUid();
         copy.getMetadata().setUid("another");
-        assertFalse(ProgressReader.hasStarted(copy));
+        assertFalse(MaintenanceRequest.of(copy).hasStarted());
         copy.getMetadata().setUid(uid);
         copy.getMetadata().setAnnotations(Map.of(NodeMaintenance.PROGRESS, uid + " now one Unheard"));
-        assertFalse(ProgressReader.hasStarted(copy));
+        assertFalse(MaintenanceRequest.of(copy).hasStarted());
     }
 }

@@ -16,9 +16,9 @@ import dev.redismaintenance.memory.Call;
 import dev.redismaintenance.memory.Ready;
 import dev.redismaintenance.operator.loop.LoopListener;
 import dev.redismaintenance.operator.resource.ConditionList;
-import dev.redismaintenance.operator.resource.EvictionNotes;
 import dev.redismaintenance.operator.resource.Finding;
 import dev.redismaintenance.operator.resource.Intent;
+import dev.redismaintenance.operator.resource.MaintenanceRequest;
 import dev.redismaintenance.operator.resource.ProgressReader;
 import dev.redismaintenance.operator.resource.ProgressRecord.Fact;
 import dev.redismaintenance.operator.resource.Reported;
@@ -131,7 +131,7 @@ public final class Witness implements LoopListener {
         }
         closed.removeAll(world.pods.closed());
         for (String pod : closed) {
-            boolean wanted = all().stream().anyMatch(m -> pod.equals(m.getSpec().getPodName()) && ProgressReader.holds(m)
+            boolean wanted = all().stream().anyMatch(m -> pod.equals(m.getSpec().getPodName()) && MaintenanceRequest.of(m).holds()
                     && !ProgressReader.is(m, Fact.SERVES) && Reported.notedBegun(m));
             require(!wanted || !world.pods.exists(pod), pod + " was opened, and somebody wants it closed: " + decisions);
         }
@@ -281,7 +281,7 @@ public final class Witness implements LoopListener {
     /** An eviction whose answer is lost reaches no status in its turn. The annotation that precedes it has to name it instead. */
     private List<String> withoutMarksOfNotedEvictions(List<String> before) {
         List<String> evictions = world.pods.scheduler().evictions();
-        List<String> noted = all().stream().flatMap(m -> EvictionNotes.read(m, world.clock().instant()).stream())
+        List<String> noted = all().stream().flatMap(m -> MaintenanceRequest.of(m).evictions(world.clock().instant()).stream())
                 .map(EvictionRecord::pod).filter(evictions.subList(evictionsBefore, evictions.size())::contains).toList();
         return before.stream().filter(trace -> noted.stream().noneMatch(pod -> trace.startsWith(pod + " "))).toList();
     }
