@@ -9,6 +9,8 @@ import java.util.function.Consumer;
 enum ReleaseCase {
     /** This case is the first, because it installs an earlier version, and leaves the present one for the others. */
     UPGRADE(run -> new StaleReleaseSteps(run).upgrade()),
+    /** This case needs version 0.2.0 as the earlier one. */
+    UPGRADE_TWO_SNAPSHOTS(run -> new StaleReleaseSteps(run).upgradeWithTwoSnapshots()),
     FAILED_SAVE(run -> new EvidenceSteps(run).failedSave()),
     TERMINATING_PRIMARY(run -> new EvidenceSteps(run).terminatingPrimary()),
     WRONG_PORT(run -> new EvidenceSteps(run).wrongPort()),
@@ -29,7 +31,7 @@ enum ReleaseCase {
 
     /** The bursts take as long as all other cases together. */
     static ReleaseCase[] byDefault() {
-        return EnumSet.complementOf(EnumSet.of(BURSTS)).toArray(ReleaseCase[]::new);
+        return EnumSet.complementOf(EnumSet.of(BURSTS, UPGRADE_TWO_SNAPSHOTS)).toArray(ReleaseCase[]::new);
     }
 
     void run(ReleaseRun run) {

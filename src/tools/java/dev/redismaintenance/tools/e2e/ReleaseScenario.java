@@ -26,7 +26,7 @@ record ReleaseScenario(KubernetesClient client, Options options, Installation in
         List<String> workers = RollingScenario.machines(client);
         List<Result> results = new ArrayList<>();
         for (List<ReleaseCase> group : groups(options.releaseCases())) {
-            if (group.contains(ReleaseCase.UPGRADE)) {
+            if (group.contains(ReleaseCase.UPGRADE) || group.contains(ReleaseCase.UPGRADE_TWO_SNAPSHOTS)) {
                 installation.useEarlier(VALUES);
             } else {
                 installation.use(VALUES);

@@ -2,6 +2,7 @@ package dev.redismaintenance.tools.e2e;
 
 import static dev.redismaintenance.tools.e2e.Polling.require;
 
+import dev.redismaintenance.snapshot.SnapshotMap;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
 import java.util.List;
@@ -46,6 +47,54 @@ record StaleReleaseSteps(ReleaseRun run) {
         } finally {
             cancelled.delete();
         }
+    }
+
+    /** The earlier version takes a second snapshot when a pod that a drain has moved is evicted again. */
+    void upgradeWithTwoSnapshots() {
+        ReleaseCluster cluster = run.cluster();
+        cluster.create();
+        cluster.protect();
+        String pod = cluster.primary();
+        String worker = cluster.workerOf(pod);
+        Drain.untilFinished(worker, ReleaseRun.TIMEOUT, "--pod-selector=app=" + cluster.name);
+        cluster.awaitHealthy();
+        Polling.untilNothing(
+                "the return of " + pod + " to service",
+                ReleaseRun.TIMEOUT,
+                () -> Eviction.DRY_RUN_IN_OPTIONS.refusal(pod).isPresent()
+                        ? Optional.empty()
+                        : Optional.of("it is released"));
+        cancelDrainAfterHandover(cluster);
+        require(snapshotsOf(pod) == 2, "the earlier version has " + snapshotsOf(pod) + " snapshots of " + pod);
+
+        run.installation().upgrade(ReleaseScenario.VALUES);
+
+        awaitSnapshots(pod, 1);
+        run.evictions().untilGone(List.of(cluster.pod(pod)), ReleaseRun.TIMEOUT);
+        cluster.awaitHealthy();
+        Kube.typed("uncordon", worker);
+        run.finish();
+        awaitSnapshots(pod, 0);
+        require(cluster.isPrimary(pod), pod + " has not got its role back");
+    }
+
+    private void awaitSnapshots(String pod, int count) {
+        Polling.untilNothing(
+                count + " snapshots of " + pod,
+                ReleaseRun.TIMEOUT,
+                () -> Optional.of(snapshotsOf(pod))
+                        .filter(found -> found != count)
+                        .map(found -> found + " exist"));
+    }
+
+    private int snapshotsOf(String pod) {
+        return run.client()
+                .configMaps()
+                .inNamespace(Kube.NAMESPACE)
+                .withLabel(SnapshotMap.POD_LABEL, pod)
+                .list()
+                .getItems()
+                .size();
     }
 
     private static String primaryOn(ReleaseCluster cluster, String worker) {
