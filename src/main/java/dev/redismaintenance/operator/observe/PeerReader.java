@@ -204,7 +204,7 @@ final class PeerReader {
         boolean queuedUpdate = m.isUpdate() && !self.isUpdate() && stage == Stage.QUEUED && !records.hasBegun(m);
         // a primary may be waiting for this very replica to leave their worker, or to return to service
         boolean awaitsOwnPod =
-                (sibling || !self.wants()) && stage == Stage.COPYING && self.automatic() && isPrimaryOfOwnPod(m);
+                ((sibling && self.automatic()) || !self.wants()) && stage == Stage.COPYING && isPrimaryOfOwnPod(m);
         return isOfOwnPod(m) || queuedUpdate || awaitsOwnPod || (stage.settled() && !aboutToReturn);
     }
 

@@ -80,7 +80,10 @@ public final class RequestOrder {
         // an update goes on only when its last pod serves again, so that a bad one stops at its first pod
         is.addAll(Is.of(
                 Map.of(Is.EARLIER, isEarlier(other, own), Is.EXCLUSIVE, overtakes || (hasTurn && own.isUpdate()))));
-        return withPrecedence(is, hasTurn || overtakes, started);
+        // a pod on its way home gives way to each request that waits, so it must not turn a refusal into a wait
+        boolean staysRefused =
+                own.effective().stage() == Stage.STALLED && records.presence(other) == Presence.GOING_HOME;
+        return staysRefused ? is : withPrecedence(is, hasTurn || overtakes, started);
     }
 
     /**

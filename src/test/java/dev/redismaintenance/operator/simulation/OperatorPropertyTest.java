@@ -67,18 +67,20 @@ class OperatorPropertyTest {
             920_509L, // no replica of a lost primary was elected, and the status named no way out
             920_032L, // two nodes on old files knew only each other
             920_474L, // the advice was to delete a running pod that a budget kept
-            910_192L // a replica that had followed the slots kept another replica from returning
+            910_192L, // a replica that had followed the slots kept another replica from returning
+            920_023L, // an update waited for a pod that could not replicate, because its shard was down
+            920_214L, // an update took the turn from evictions, and could not use it
+            900_181L, // a pod was closed for its return and opened again each second, beside a refused drain
+            940_675L // the end of a person's maintenance and a drain waited for each other
             );
 
     private static final List<KnownFault> KNOWN_FAULTS = List.of(
-            // an update waits while the shard of its last pod needs a forced failover
-            new KnownFault(920_023, Rule.SAFE_POD_GOES, "cache-4 is held for nothing"),
+
             // the owner moves a replica to a shard whose own replica is away, which looks like a migration
             new KnownFault(920_029, Rule.NO_NEEDLESS_BORROWING, "cache-6 is borrowed"),
             // a maintenance with podName releases the worker of its replica, on which the oracle still counts
             new KnownFault(920_340, Rule.NO_NEEDLESS_MIGRATION, "the slots of cache-2 move"),
-            // the release of a pod ends before VPA asks again
-            new KnownFault(920_214, Rule.SAFE_POD_GOES, "queue-4 is held for nothing"),
+
             // the owner moves a replica to the primary that then gets its slots, so it seems to have followed them
             new KnownFault(920_261, Rule.OWNERS_LAYOUT_STAYS, "cache-5 is not where"));
 
