@@ -76,7 +76,8 @@ record ClusterPass(
         }
         List<Wish> wishes = new ArrayList<>();
         KnownClusters known = r.namespace().clusters();
-        for (String pod : HeldPods.of(reader.kubernetes(), r.request(), r.pass().requests())) {
+        for (String pod :
+                LeftOutPods.of(reader.kubernetes(), r.request(), r.pass().requests())) {
             if (known.passOf(pod).equals(cluster)) {
                 reader.readHeld(r, pod, cluster, round)
                         .ifPresentOrElse(

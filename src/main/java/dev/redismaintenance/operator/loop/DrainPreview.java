@@ -96,7 +96,7 @@ public final class DrainPreview {
     }
 
     /**
-     * Returns how a stalled drain ends by itself, if it does. The pods go that have nothing to hand over ({@link HeldPods}),
+     * Returns how a stalled drain ends by itself, if it does. The pods go that have nothing to hand over ({@link LeftOutPods}),
      * and an empty node can be a spare once it runs on another worker. The webhook does not hold a pod that has never started.
      */
     private Optional<DrainForecast> afterReleases(

@@ -33,10 +33,10 @@ record PodLoop(
             if (plan.deferred()) {
                 return defer(r, plan);
             }
-            if (EvictionPlanner.stepOf(plan.decision()).isPresent()) {
-                return evict(r, plan, evictor);
-            }
-            return labelReportAndAct(r, new WriteCheck(kubernetes).ofPod(r, staleClients.check(r, plan)));
+            PodPlan checked = staleClients.check(r, plan);
+            return EvictionPlanner.stepOf(checked.decision()).isPresent()
+                    ? evict(r, checked, evictor)
+                    : labelReportAndAct(r, new WriteCheck(kubernetes).ofPod(r, checked));
         } catch (KubernetesException e) {
             e.unlessForbidden();
             return labelReportAndAct(r, PodPlan.refused(ErrorReporter.forbidden(e)));

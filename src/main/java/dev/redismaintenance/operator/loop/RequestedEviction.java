@@ -86,14 +86,14 @@ record RequestedEviction(Wish wish) {
                 .isPresent();
     }
 
-    /** A note stays after the worker's maintenance has changed its mind. */
+    /** The spec of the worker has to ask for the eviction too. A note stays when the spec changes, and people can write notes. */
     private boolean isDue(EvictionRecord note) {
         MaintenanceRequest worker = wish.asked().root();
-        boolean enters = worker.wants()
-                && !worker.dryRun()
-                && notes().stream().noneMatch(other -> other.purpose() == Purpose.GIVEN_UP);
+        boolean givenUp = notes().stream().anyMatch(other -> other.purpose() == Purpose.GIVEN_UP);
+        boolean enters = worker.wants() && !worker.dryRun() && !givenUp;
+        boolean returns = givenUp || (!worker.wants() && worker.spec().getEvictPods() != EvictPods.Never);
         return switch (note.purpose()) {
-            case RETURN -> worker.state().goingHome().contains(note.uid());
+            case RETURN -> returns && worker.state().goingHome().contains(note.uid());
             case EMPTY -> enters && worker.spec().getEvictPods() == EvictPods.Always;
             case MOVE ->
                 enters && wish.asked().scope() == Scope.MOVE && !EvictionPolicy.isLeftToDrain(note, worker.automatic());

@@ -55,7 +55,7 @@ record WorkerLoop(
                 return ReconcileResult.after(pace.afterStep());
             }
             Decision checked = new WriteCheck(kubernetes).ofWorker(r, seen, decided.get(0));
-            HeldPods.of(kubernetes, r.request(), r.pass().requests()).forEach(pod -> result.wake(r.namespace().itemOf(pod)));
+            LeftOutPods.of(kubernetes, r.request(), r.pass().requests()).forEach(pod -> result.wake(r.namespace().itemOf(pod)));
             if (new EvictionRequester(kubernetes).request(r, seen.situation(), decided)) {
                 seen.children().forEach(child -> result.wake(r.namespace().itemOf(child)));
             }

@@ -27,6 +27,8 @@ import dev.redismaintenance.operator.loop.MaintenanceLoop;
 import dev.redismaintenance.operator.loop.OperatorSettings;
 import dev.redismaintenance.operator.loop.Pace;
 import dev.redismaintenance.operator.resource.Automatic;
+import dev.redismaintenance.operator.resource.EvictionNotes;
+import dev.redismaintenance.operator.resource.GoingHomeNotes;
 import dev.redismaintenance.operator.simulation.world.InMemoryKubernetes;
 import dev.redismaintenance.operator.simulation.world.World;
 import dev.redismaintenance.operator.underway.NamespaceLease;
@@ -266,6 +268,24 @@ class OwnEvictionsTest {
         long seconds = until("evicted", () -> !scheduler.evictions().isEmpty());
         // the new process also waits for the Lease
         assertTrue(seconds >= 13 && seconds <= 13 + World.LEASE.toSeconds(), seconds + " s");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"EMPTY", "MOVE", "RETURN"})
+    void a_note_evicts_no_pod_that_the_spec_does_not_ask_for(String purpose) {
+        startSpread();
+        begin(false);
+        world.untilReady(operator, NAME, Reason.InMaintenance);
+        NodeMaintenance worker = world.kubernetes.get(NAME).orElseThrow();
+        String uid = world.pods.find("cache-0").orElseThrow().uid();
+
+        world.kubernetes.annotateMaintenance(
+                worker, EvictionNotes.ANNOTATION, purpose + "/cache-0/" + uid + "/" + Instant.EPOCH);
+        world.kubernetes.annotateMaintenance(worker, GoingHomeNotes.ANNOTATION, uid);
+
+        waitFor(Duration.ofSeconds(30));
+
+        assertEquals(List.of(), scheduler.evictions());
     }
 
     @Test

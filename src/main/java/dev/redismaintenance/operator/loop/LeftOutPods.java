@@ -10,9 +10,9 @@ import java.util.List;
  * Finds the pods of a worker that were asked to leave, and for which the worker's maintenance creates no NodeMaintenance now: it is
  * stalled, or they are no cluster nodes. The pass of each pod's cluster decides about its release, as for any other pod.
  */
-final class HeldPods {
+final class LeftOutPods {
 
-    private HeldPods() {}
+    private LeftOutPods() {}
 
     static List<String> of(Kubernetes kubernetes, MaintenanceRequest worker, List<MaintenanceRequest> all)
             throws KubernetesException {
