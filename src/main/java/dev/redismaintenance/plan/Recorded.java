@@ -6,11 +6,13 @@ import dev.redismaintenance.cluster.slots.SlotJob;
 import dev.redismaintenance.cluster.slots.Transfer;
 import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.Loan;
+import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.cluster.view.Placement;
 import dev.redismaintenance.cluster.view.Position;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * A snapshot that was found, with what is remembered beside it.
@@ -134,5 +136,22 @@ public record Recorded(String snapshot, Placement placement, List<Loan> loans, b
         NodeId node = placement.node();
         return id.equals(node) || predecessors.contains(id) || view.member(id).filter(m -> m.replicaOf(node)).isPresent()
                 || Optional.ofNullable(placement.positions().get(id)).flatMap(Position::primary).filter(node::equals).isPresent();
+    }
+
+    /** Returns whether a borrowed node replicates another shard than the one that it was borrowed for. */
+    public boolean isInOtherShard(Loan loan, ClusterView view) {
+        NodeId node = placement.node();
+        SlotRanges served = SlotRanges.union(servedShards(loan));
+        // a node that was empty has no recorded shard, so only its present one tells where the spare belongs
+        Optional<NodeId> present = view.primaryOf(node).map(Member::id).filter(id -> served.isEmpty());
+        return view.member(loan.spare()).flatMap(Member::primary).filter(id -> !id.equals(node) && !present.equals(Optional.of(id)))
+                // a spare that was down when the slots moved could not be pinned, and follows the last slot by itself
+                .filter(id -> transfers.stream().noneMatch(transfer -> transfer.to().equals(id)))
+                .flatMap(view::member).filter(primary -> primary.voter() && !primary.slots().intersects(served)).isPresent();
+    }
+
+    /** A spare that was lent to another shard follows the node into its own, if the node returns there during its maintenance. */
+    public Stream<SlotRanges> servedShards(Loan loan) {
+        return Stream.concat(Stream.of(placement.node()), loan.serves().stream()).map(placement::shardSlots);
     }
 }

@@ -66,7 +66,7 @@ import java.util.stream.Stream;
  *     Primary role: handed back by a coordinated failover, when all prechecks hold.</li>
  * <li>Replicas of the shard follow whoever is its primary now ({@link ChainedReplicas}).</li>
  * <li>Lent spares go back to where they were, one at a time; one that is a member and silent is waited for, one that is gone is not.
- *     So do replicas that have left their shard by themselves because the node was away ({@link MigratedReplicas}).</li>
+ *     So do replicas that have followed the node's slots into another shard ({@link MigratedReplicas}).</li>
  * <li>If pods run on other workers now, other roles may be chosen, so that the cluster can still lose any one ({@link RolePlanner}).</li>
  * <li>Settings are put back where they still have the value that maintenance gave them.</li>
  * <li>Its own snapshot goes, where another was restored from. The mark goes; the pod is in service again, where it declares the readiness gate; the
@@ -433,7 +433,7 @@ public final class LeavePlanner {
             return passOn(spare, loan);
         }
         if (loan.former().isEmpty()) {
-            return spare.role() == Role.PRIMARY || givenAway(spare, loan) ? Optional.empty()
+            return spare.role() == Role.PRIMARY || givenAway(loan) ? Optional.empty()
                     : Optional.of(Decisions.letGo(s, spare, touched(spare), Reason.RestoringShards,
                             spare.name() + " stops replicating and is a spare node again"));
         }
@@ -445,7 +445,7 @@ public final class LeavePlanner {
                     : Optional.empty();
         }
         boolean detachedByOthers = spare.role() == Role.PRIMARY && !s.reservedByOthers().contains(spare.id());
-        if (detachedByOthers || givenAway(spare, loan)) {
+        if (detachedByOthers || givenAway(loan)) {
             return Optional.empty();
         }
         Member home = owners.get(0);
@@ -454,20 +454,8 @@ public final class LeavePlanner {
     }
 
     /** Somebody has made it a replica of another shard meanwhile, which may have no other: it stays there, and that is told as a difference. */
-    private boolean givenAway(Member spare, Loan loan) {
-        SlotRanges shard = SlotRanges.union(servedShards(loan));
-        return !shard.isEmpty() && spare.primary().filter(p -> !p.equals(placement().node())).flatMap(s.view()::member).filter(Member::voter)
-                .filter(p -> !p.slots().intersects(shard) && !receivedSlots(p)).isPresent();
-    }
-
-    /** A spare that was lent to another shard follows the node into its own, if the node returns there during its maintenance. */
-    private Stream<SlotRanges> servedShards(Loan loan) {
-        return Stream.concat(Stream.of(placement().node()), loan.serves().stream()).map(placement()::shardSlots);
-    }
-
-    /** A spare that was down when the slots moved could not be pinned, and follows the last slot by itself. */
-    private boolean receivedSlots(Member primary) {
-        return s.recorded().orElseThrow().transfers().stream().anyMatch(transfer -> transfer.to().equals(primary.id()));
+    private boolean givenAway(Loan loan) {
+        return s.recorded().orElseThrow().isInOtherShard(loan, s.view());
     }
 
     /** Who has the shard that the spare comes from; a primary that owned nothing when the snapshot was taken, being in maintenance itself, is asked for by name. */
@@ -485,13 +473,23 @@ public final class LeavePlanner {
      * not available another replica. Where there is none the spare keeps the role, and the difference is told.
      */
     private Optional<Decision> passOn(Member spare, Loan loan) {
-        if (servedShards(loan).noneMatch(shard -> spare.slots().minus(s.guests()).equals(shard.minus(s.guests())))) {
+        SlotRanges own = spare.slots().minus(s.guests());
+        if (s.recorded().orElseThrow().servedShards(loan).noneMatch(shard -> own.equals(shard.minus(s.guests())))) {
             return Optional.empty();
         }
         Candidates candidates = new Candidates(s, spare, s.awayWithoutTarget().down(), true);
         return candidates.best(m -> placement().positions().containsKey(m.id()) && placement().positions().get(m.id()).role() == Role.PRIMARY)
                 .map(heir -> Candidates.handOver(s, spare, heir, s.awayWithoutTarget(), spare.id(), Reason.RestoringShards,
-                        "failing over the shard (slots " + spare.slots() + ") from the spare node " + spare.name() + " to " + heir.name()));
+                        "failing over the shard (slots " + spare.slots() + ") from the spare node " + spare.name() + " to " + heir.name()))
+                .or(() -> awaitFailback(spare));
+    }
+
+    /** Another maintenance has failed the shard over to the spare. After its failback, nothing else would send the spare home. */
+    private Optional<Decision> awaitFailback(Member spare) {
+        return s.peers().stream().filter(peer -> peer.begun() && !peer.node().equals(s.node()))
+                .filter(peer -> peer.node().flatMap(s.view()::member).filter(m -> m.replicaOf(spare.id())).isPresent()).findFirst()
+                .map(peer -> Decisions.wait(Reason.WaitingToReturn, "the spare node " + spare.name() + " is the primary in place of pod "
+                        + peer.podName() + ". It returns after " + peer.request()));
     }
 
     private static Set<NodeId> touched(Member spare) {

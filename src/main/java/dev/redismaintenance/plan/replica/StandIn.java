@@ -1,6 +1,7 @@
 package dev.redismaintenance.plan.replica;
 
 import dev.redismaintenance.cluster.NodeId;
+import dev.redismaintenance.cluster.view.Loan;
 import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.gate.UnavailableNodes;
 import dev.redismaintenance.plan.Decision;
@@ -52,7 +53,14 @@ public final class StandIn {
 
     /** The one lent before that still serves. */
     public Optional<Member> lent() {
-        return s.loans().stream().flatMap(l -> s.view().member(l.spare()).stream()).filter(spares::serves).findFirst();
+        return s.loans().stream().filter(loan -> !isOutdated(loan)).flatMap(l -> s.view().member(l.spare()).stream())
+                .filter(spares::serves).findFirst();
+    }
+
+    /** Somebody has attached the node elsewhere since the loan was recorded. Only a new loan would return it there. */
+    private boolean isOutdated(Loan loan) {
+        return s.recorded().orElseThrow().isInOtherShard(loan, s.view())
+                && s.view().member(loan.spare()).filter(m -> !m.replicaOf(source.id()) && !m.primary().equals(loan.former())).isPresent();
     }
 
     /**
