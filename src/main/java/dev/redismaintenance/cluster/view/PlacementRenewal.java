@@ -74,8 +74,10 @@ public final class PlacementRenewal {
             Placement.giveBack(home, before.own());
             follow(home, before.node(), before);
         }
+        // only a replica that has followed the node's slots returns from another shard
         before.positions().keySet().stream()
-                .filter(id -> !id.equals(before.node()))
+                .filter(id -> !id.equals(before.node())
+                        && (shard.isEmpty() || present.shardSlots(id).isEmpty()))
                 .forEach(id -> follow(home, id, before));
         Map<String, Position> byPod = new HashMap<>();
         before.positions().values().stream()

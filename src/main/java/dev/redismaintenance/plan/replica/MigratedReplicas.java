@@ -21,33 +21,33 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Returns replicas to their shards after they migrated because the node was away.
+ * Returns the replicas that have followed the node's slots into another shard.
  *
- * <p>Servers migrate replicas by themselves ({@code cluster-allow-replica-migration}) in two cases:
- * <ol>
- * <li>A shard with two working replicas gives one to a primary that has none, here to the node's shard.</li>
- * <li>A replica follows the node that receives its primary's last slot. This affects unreachable replicas, which were not pinned.</li>
- * </ol>
- * A replica returns when its present shard has its own replicas again. Any other moved replica was moved by a user, and stays.
+ * <p>With {@code cluster-allow-replica-migration}, a replica follows the node that receives its primary's last slot. This affects
+ * unreachable replicas, which were not pinned. Such a replica returns when its present shard has its own replicas again, also during a
+ * maintenance of its own, which knows nothing of the move.
+ *
+ * <p>Any other moved replica stays. No server tells whether a person has moved it, or it has migrated to a primary without a replica.
  */
 public final class MigratedReplicas {
     private final Situation s;
     private final Recorded recorded;
     private final Placement placement;
+    private final SlotRanges shard;
 
     public MigratedReplicas(Situation situation, Recorded recorded) {
         this.s = situation;
         this.recorded = recorded;
         this.placement = recorded.placement();
+        this.shard = placement.shardSlots(placement.node());
     }
 
     public Optional<Decision> next() {
-        Set<NodeId> others = new TreeSet<>(s.reservedByOthers());
-        others.addAll(s.lent());
+        Set<NodeId> others = new TreeSet<>(s.lent());
         recorded.loans().forEach(l -> others.add(l.spare()));
         return placement.positions().values().stream()
                 .filter(was -> !was.id().equals(placement.node()) && !others.contains(was.id()))
-                .filter(was -> was.role() == Role.REPLICA || mayBeFormerPrimary(was))
+                .filter(was -> belonged(was.id(), shard) || mayBeFormerPrimary(was))
                 .sorted(Comparator.comparing(Position::id))
                 .flatMap(was -> moveBack(was).stream())
                 .findFirst();
@@ -57,7 +57,6 @@ public final class MigratedReplicas {
     private boolean mayBeFormerPrimary(Position was) {
         return placement.wasDown(was.id())
                 && placement.shardSlots(was.id()).isEmpty()
-                && recorded.slotsMoved()
                 && recordedNodes(placement.own().slots()) == 1;
     }
 
@@ -65,16 +64,11 @@ public final class MigratedReplicas {
         Optional<Member> replica = s.view().member(was.id()).filter(m -> m.reachable() && m.role() == Role.REPLICA);
         Optional<Member> currentPrimary =
                 replica.flatMap(m -> s.view().primaryOf(m.id())).filter(Member::voter);
-        SlotRanges shard = placement.shardSlots(mayBeFormerPrimary(was) ? placement.node() : was.id());
-        // In a large cluster, nearly all replicas are still in their shard.
-        if (shard.isEmpty()
-                || currentPrimary
-                        .filter(h -> !h.slots().intersects(shard) && migratedByServers(was, h))
-                        .isEmpty()) {
-            return Optional.empty();
-        }
         Optional<Member> originalPrimary = s.ownerOfAll(shard);
-        if (originalPrimary.isEmpty()) {
+        if (originalPrimary.isEmpty()
+                || currentPrimary
+                        .filter(h -> !h.slots().intersects(shard) && followedSlots(was, h))
+                        .isEmpty()) {
             return Optional.empty();
         }
         SlotRanges currentShard = placement.shardSlots(currentPrimary.get().id());
@@ -113,37 +107,25 @@ public final class MigratedReplicas {
                 : new SettingsBack(s, recorded).unpin(was.id()).or(() -> Optional.of(back));
     }
 
-    private boolean migratedByServers(Position was, Member currentPrimary) {
+    private boolean followedSlots(Position was, Member currentPrimary) {
         boolean allowed = placement
                 .setting(was.id(), Setting.ALLOW_REPLICA_MIGRATION)
                 .filter("no"::equals)
                 .isEmpty();
-        boolean toShardOfNode = currentPrimary.slots().intersects(placement.shardSlots(placement.node()))
-                && recorded.mayHaveBeenOrphaned(placement.shardSlots(placement.node()), s.view())
-                && hadSecondReplica(placement.shardSlots(was.id()));
         // The primary that has received the slots may have failed over since.
-        boolean followedSlots = (was.primary().filter(placement.node()::equals).isPresent() || mayBeFormerPrimary(was))
+        return allowed
                 && recorded.transfers().stream()
                         .flatMap(t -> s.view().primaryOf(new RecordedNodes(placement, s.view()).id(t.to())).stream())
                         .anyMatch(taker -> taker.id().equals(currentPrimary.id()));
-        return allowed && (toShardOfNode || followedSlots);
     }
 
-    /** The second replica may be a guest that has followed the slots of its own primary. */
-    private boolean hadSecondReplica(SlotRanges shard) {
-        return recordedNodes(shard) > 2
-                || s.ownerOfAll(shard).stream()
-                        .flatMap(primary -> s.view().replicasOf(primary.id()).stream())
-                        .anyMatch(replica -> !belonged(replica.id(), shard));
-    }
-
-    private long recordedNodes(SlotRanges shard) {
+    private long recordedNodes(SlotRanges slots) {
         return placement.positions().keySet().stream()
-                .filter(id -> belonged(id, shard))
+                .filter(id -> belonged(id, slots))
                 .count();
     }
 
-    private boolean belonged(NodeId id, SlotRanges shard) {
-        return !shard.isEmpty() && placement.shardSlots(id).equals(shard);
+    private boolean belonged(NodeId id, SlotRanges slots) {
+        return !slots.isEmpty() && placement.shardSlots(id).equals(slots);
     }
 }

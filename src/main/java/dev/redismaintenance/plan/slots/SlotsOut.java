@@ -12,6 +12,7 @@ import dev.redismaintenance.cluster.slots.Transfer;
 import dev.redismaintenance.cluster.text.Plural;
 import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.Member;
+import dev.redismaintenance.cluster.view.Placement;
 import dev.redismaintenance.gate.GateName;
 import dev.redismaintenance.gate.Moment;
 import dev.redismaintenance.gate.Room;
@@ -307,6 +308,10 @@ public final class SlotsOut {
         if (blocked.isPresent()) {
             return blocked;
         }
+        if (isSnapshotOutdated()) {
+            return Optional.of(new Decision.Act(new Step.TakeSnapshot(Optional.empty()), Reason.TakingSnapshot,
+                    "recording the slots and replicas that " + target.name() + " has now", verdicts));
+        }
         if (!told(whole.transfers())) {
             return Optional.of(new Decision.Act(new Step.RecordTransfers(merged(whole.transfers())), Reason.MovingSlots,
                     "recording where the slots of " + target.name() + " will move", verdicts));
@@ -314,6 +319,26 @@ public final class SlotsOut {
         return MoveSetting.before(s, now).or(() -> Optional.of(new Decision.Act(new Step.MoveSlots(now), Reason.MovingSlots,
                 "moving the slots of " + target.name() + ": " + now.stream().map(t -> t.slots() + " to " + s.view().nameOf(t.to()))
                         .collect(Collectors.joining(", ")) + unpinned() + TakeoverNotes.remarks(s.view(), now), verdicts)));
+    }
+
+    /**
+     * The snapshot says which slots and replicas return to the node. Somebody may have given an empty node slots since, or moved one of its
+     * replicas to another shard. After the move, neither could be told from what the move has caused.
+     */
+    private boolean isSnapshotOutdated() {
+        Recorded recorded = s.recorded().orElseThrow();
+        if (recorded.isNamed() || recorded.slotsMoved() || s.sharesSnapshot() || s.lent().contains(target.id())) {
+            return false;
+        }
+        Placement placement = recorded.placement();
+        SlotRanges shard = placement.shardSlots(placement.node());
+        if (shard.isEmpty()) {
+            return !target.slots().minus(s.guests()).isEmpty();
+        }
+        return target.slots().intersects(shard) && s.view().all().stream()
+                .filter(m -> m.role() == Role.REPLICA && !s.lent().contains(m.id()) && placement.shardSlots(m.id()).equals(shard))
+                .flatMap(m -> s.view().primaryOf(m.id()).stream())
+                .anyMatch(primary -> !primary.slots().minus(s.guests()).isEmpty() && !primary.slots().intersects(shard));
     }
 
     /** Slots that are half-way are not left lying for another maintenance's sake. */

@@ -16,14 +16,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Checks that a replica which migrated to another shard while the node was away returns with the node. */
+/** Checks which replicas return to their shards when a maintenance ends, and which stay where they have gone. */
 class MigratedReplicasTest {
     /** cache-0 has two replicas, cache-3 and cache-6, the others one. */
     private static final Topology UNEVEN = Topology.of(List.of(2, 1, 1), 0);
 
     @ParameterizedTest
     @ValueSource(strings = {"cache-1", "cache-4"})
-    void one_that_went_to_the_nodes_shard_while_that_had_no_replica_goes_home(String pod) {
+    void one_that_went_to_the_nodes_shard_while_that_had_no_replica_stays_and_is_told(String pod) {
         Story story = Story.of(UNEVEN, Flavour.REDIS_7, Timing.PROMPT, pod);
         story.maintenance().evictHaReplica(false);
         story.enters();
@@ -31,7 +31,8 @@ class MigratedReplicasTest {
         story.tick(20);
         assertEquals(1, story.cluster().migrations(), "the servers send one");
         story.pods().recreate(pod);
-        story.tick(5).leaves().isAsBefore();
+        story.tick(5).leaves();
+        assertReported(story, "was replica of cache-0 and is replica of cache-1");
     }
 
     @ParameterizedTest
@@ -78,6 +79,25 @@ class MigratedReplicasTest {
         story.tick(8).leaves();
         assertEquals("cache-1", story.cluster().primaryOf("cache-5").orElseThrow());
         assertReported(story, "cache-5 was replica of cache-2 and is replica of cache-1");
+    }
+
+    @Test
+    void one_that_a_person_has_moved_into_the_nodes_shard_stays() {
+        Story story = Story.of(UNEVEN, "cache-4");
+        story.maintenance().evictHaReplica(false);
+        story.enters().cluster().personReplicates("cache-6", "cache-1");
+        story.tick(8).leaves();
+        assertEquals("cache-1", story.cluster().primaryOf("cache-6").orElseThrow());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"cache-1", "cache-2"})
+    void one_that_a_person_has_moved_before_the_slots_stays_with_their_taker(String taker) {
+        Story story = Story.of(Topology.of(3, 1, 0), "cache-0");
+        story.maintenance().demoteNode(false);
+        story.stopsBefore(Step.WriteMark.class).cluster().personReplicates("cache-3", taker);
+        story.tick(8).enters().leaves();
+        assertEquals(taker, story.cluster().primaryOf("cache-3").orElseThrow());
     }
 
     private static void assertReported(Story story, String what) {
