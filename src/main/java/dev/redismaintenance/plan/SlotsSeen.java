@@ -16,8 +16,10 @@ import java.util.Optional;
  * @param counted by node, what its slots were found to hold
  * @param failure why the last work came to nothing, while it is not to be tried again yet
  * @param left    slots that somebody else has left half-way: nothing has become of them for a while
+ * @param delivered what the worker has moved, since it last moved one of those slots again
  */
-public record SlotsSeen(Optional<Working> working, Map<NodeId, Inventory> counted, Optional<Failure> failure, SlotRanges left) {
+public record SlotsSeen(Optional<Working> working, Map<NodeId, Inventory> counted, Optional<Failure> failure, SlotRanges left,
+        List<Transfer> delivered) {
     public static final SlotsSeen NOTHING = new SlotsSeen(Optional.empty(), Map.of(), Optional.empty(), SlotRanges.NONE);
 
     /**
@@ -42,10 +44,15 @@ public record SlotsSeen(Optional<Working> working, Map<NodeId, Inventory> counte
 
     public SlotsSeen {
         counted = Map.copyOf(counted);
+        delivered = List.copyOf(delivered);
+    }
+
+    public SlotsSeen(Optional<Working> working, Map<NodeId, Inventory> counted, Optional<Failure> failure, SlotRanges left) {
+        this(working, counted, failure, left, List.of());
     }
 
     public SlotsSeen with(SlotRanges leftHalfWay) {
-        return new SlotsSeen(working, counted, failure, leftHalfWay);
+        return new SlotsSeen(working, counted, failure, leftHalfWay, delivered);
     }
 
     public boolean moving() {

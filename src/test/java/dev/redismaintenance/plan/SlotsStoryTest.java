@@ -16,6 +16,7 @@ import dev.redismaintenance.memory.Topology;
 import dev.redismaintenance.plan.pod.EnterPlanner;
 import dev.redismaintenance.plan.pod.LeavePlanner;
 import dev.redismaintenance.plan.settings.MoveSetting;
+import dev.redismaintenance.plan.slots.SlotsBack;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -55,6 +56,20 @@ class SlotsStoryTest {
                         + "cache-2 cluster-slot-migration-log-max-len 21",
                 "move 5462-8191 from cache-1 to cache-0, 8192-10921 from cache-1 to cache-2", "count cache-0 cache-1 cache-2",
                         "move 5461 from cache-1 to cache-0");
+    }
+
+    @Test
+    void slots_that_somebody_takes_just_after_their_return_stay_where_they_are() {
+        Story story = Story.of(BARE, "cache-1").enters().off().stopsBefore(Step.MoveSlots.class);
+        Decision.Act back = (Decision.Act) story.simulation().decide(story.maintenance());
+        story.stopsBefore(Step.RemoveMark.class).cluster().personReshards("cache-1", "cache-0", SlotRanges.of(5461, 5999));
+        Situation s = story.tick(5).situation();
+        List<Transfer> delivered = ((Step.MoveSlots) back.step()).transfers();
+
+        Situation known = s.with(new SlotsSeen(Optional.empty(), Map.of(), Optional.empty(), SlotRanges.NONE, delivered));
+
+        assertTrue(new SlotsBack(s, s.recorded().orElseThrow()).takeBack().isPresent(), "no server shows that they were back");
+        assertEquals(Optional.empty(), new SlotsBack(known, known.recorded().orElseThrow()).takeBack());
     }
 
     /** Else each waits for its server's clock. */

@@ -77,7 +77,15 @@ public final class SlotsBack {
         SlotRanges shard = placement.shardSlots(placement.node());
         SlotRanges own = s.target().map(Member::slots).orElse(SlotRanges.NONE);
         SlotRanges left = recorded.isNamed() ? shard : shard.common(recorded.told().plus(own));
-        return left.plus(givenSinceSnapshot()).minus(s.guests());
+        return left.plus(givenSinceSnapshot()).minus(s.guests()).minus(takenAfterReturn());
+    }
+
+    /** Returns the slots that have come back, and that somebody has moved away again. No server can tell them from those still to come. */
+    private SlotRanges takenAfterReturn() {
+        return s.target().filter(node -> node.voter() && !recorded.isNamed()).map(node -> {
+            Stream<Transfer> back = s.slots().delivered().stream().filter(t -> t.to().equals(node.id()));
+            return SlotRanges.union(back.map(Transfer::slots)).minus(node.slots());
+        }).orElse(SlotRanges.NONE);
     }
 
     /**
