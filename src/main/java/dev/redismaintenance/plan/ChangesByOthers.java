@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  * <li>A restart changes the run ID. The maintenance notes the run in which it has seen the node in place.</li>
  * <li>A server that restarts with its node ID also knows the other nodes, because both are in {@code nodes.conf}.</li>
  * <li>A server without that file starts at epoch 0. {@code CLUSTER RESET SOFT} keeps the epoch ({@code clusterReset}).</li>
- * <li>The operator resets a replica only to detach it, and never lets the others forget a node that runs.</li>
+ * <li>The operator resets a replica only to detach it, and never lets the others forget a member that runs.</li>
  * </ul>
  *
  * @param runs those in which a maintenance has seen the pod's server in place, or removed

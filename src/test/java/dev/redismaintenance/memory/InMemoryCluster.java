@@ -207,17 +207,22 @@ public final class InMemoryCluster implements Servers {
         bus.meet(permitted(reach("meet", via, host, String.valueOf(port)), "cluster|meet"), host);
     }
 
-    /** No operator may do that to a node that lives. */
+    /** No operator may do that to a node that lives, unless its owner has removed it from the cluster. */
     @Override
     public synchronized void forget(Endpoint server, NodeId dead) throws ServerException {
         MemoryNode node = permitted(reach("forget", server, dead.value()), "cluster|forget");
-        if (bus.node(dead).filter(other -> !other.lost).isPresent()) {
+        if (bus.node(dead).filter(other -> !other.lost && !isRemoved(other, node)).isPresent()) {
             throw new IllegalStateException("CLUSTER FORGET of " + bus.node(dead).get() + ", which is no dead id");
         }
         if (node.replicaOf(dead)) {
             throw new ServerException(Kind.Refused, "ERR Can't forget my master!");
         }
         node.forget(dead);
+    }
+
+    private boolean isRemoved(MemoryNode node, MemoryNode stillKnowing) {
+        return node.alone() && !node.voter() && bus.voters().stream().noneMatch(v -> v != stillKnowing && v.up
+                && v.known.containsKey(node.id));
     }
 
     /** Measured: a server that cannot write its nodes.conf ends. */

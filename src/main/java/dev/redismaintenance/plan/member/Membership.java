@@ -1,6 +1,7 @@
 package dev.redismaintenance.plan.member;
 
 import dev.redismaintenance.cluster.NodeId;
+import dev.redismaintenance.cluster.SlotRanges;
 import dev.redismaintenance.cluster.node.NodeReport;
 import dev.redismaintenance.cluster.node.NodeRow;
 import dev.redismaintenance.cluster.node.Setting;
@@ -43,8 +44,9 @@ public final class Membership {
         }
         Optional<Member> unknown = primaryUnknownToOldFiles(s, member);
         if (unknown.isPresent()) {
-            return unknown.map(via -> Decisions.act(meet(via, member, ip.get(), List.of()), Reason.WaitingForMember,
-                    member.name() + " has started with old files, and does not know " + via.name() + "; running CLUSTER MEET there"));
+            return forgetRemoved(s, member).or(() -> unknown.map(via -> Decisions.act(meet(via, member, ip.get(), List.of()),
+                    Reason.WaitingForMember,
+                    member.name() + " has started with old files, and does not find " + via.name() + "; running CLUSTER MEET there")));
         }
         List<Member> others = member.isolated() ? List.of() : recordedOthers(s, member);
         boolean forgotten = others.stream().anyMatch(m -> m.row(id).isEmpty());
@@ -68,8 +70,8 @@ public final class Membership {
         Step.Meet meet = meet(via.get(), member, ip.get(), alsoVia);
         if (member.isolated() || forgotten) {
             String servers = via.get().name() + (alsoVia.isEmpty() ? "" : " and " + Plural.of(alsoVia.size(), "other node"));
-            return Optional.of(Decisions.act(meet, Reason.WaitingForMember,
-                    forgotten ? known : member.name() + " knows no other node; running CLUSTER MEET on " + servers));
+            return forgetRemoved(s, member).or(() -> Optional.of(Decisions.act(meet, Reason.WaitingForMember,
+                    forgotten ? known : member.name() + " knows no other node; running CLUSTER MEET on " + servers)));
         }
         return Optional.of(Decisions.act(meet, Reason.ReportingAddress, member.name() + " announces " + own(member)
                         + " to clients, but its address is " + meet.host() + "; running CLUSTER MEET on " + via.get().name()));
@@ -81,15 +83,33 @@ public final class Membership {
         return new Step.Meet(via.id(), member.id(), host, own.address().port(), own.busPort(), alsoVia);
     }
 
+    /** Old files can name a node that has been removed since. After a MEET, gossip would make that one a member again. */
+    private static Optional<Decision> forgetRemoved(Situation s, Member member) {
+        boolean otherFiles = s.recorded().filter(r -> !r.predecessors().isEmpty()).isPresent()
+                && ChangesByOthers.isForgotten(s.view(), member);
+        return member.report().filter(r -> otherFiles).stream().flatMap(r -> r.rows().stream())
+                .filter(row -> !row.myself() && !row.handshake() && row.slots().isEmpty() && !member.replicaOf(row.id()))
+                .filter(row -> s.view().voters().noneMatch(m -> !m.id().equals(member.id()) && m.row(row.id()).isPresent())).findFirst()
+                .map(row -> Decisions.act(new Step.Forget(row.id(), Set.of(member.id())), Reason.WaitingForMember, member.name()
+                        + " has started with old files; running CLUSTER FORGET there for the former node " + row.id().brief()));
+    }
+
+    /** Old files can claim slots that have failed over since. The server gives those up when it meets an owner with a higher epoch. */
+    static boolean servesNothing(Situation s, Member member) {
+        return member.slots().minus(SlotRanges.union(s.view().voters().flatMap(m -> m.report().stream()).filter(NodeReport::stateOk)
+                .map(NodeReport::own).filter(own -> own.configEpoch() > member.configEpoch()).map(NodeRow::slots))).isEmpty();
+    }
+
     /** A hostPath can bring back files from a time when the other nodes had other IDs and addresses. No gossip reaches such a node. */
     private static Optional<Member> primaryUnknownToOldFiles(Situation s, Member member) {
         Set<NodeId> recorded = s.recorded().map(r -> r.placement().positions().keySet()).orElse(Set.of());
         // a node that knows no recorded node may belong to another cluster by now
-        List<NodeRow> owners = member.report().filter(r -> !member.voter() && knowsAnother(r, recorded)).stream()
+        List<NodeRow> owners = member.report().filter(r -> servesNothing(s, member) && knowsAnother(r, recorded)).stream()
                 .flatMap(r -> r.rows().stream()).filter(row -> !row.slots().isEmpty()).toList();
-        return s.view().voters().filter(m -> m.reachable() && ofTheCluster(s, m))
-                .filter(m -> owners.stream().anyMatch(row -> m.row(row.id()).isEmpty()))
-                .filter(m -> m.row(member.id()).isEmpty() && member.row(m.id()).isEmpty() && !isMeeting(m, member)).findFirst();
+        return s.view().voters().filter(m -> !owners.isEmpty() && m.reachable() && ofTheCluster(s, m))
+                .filter(m -> member.row(m.id()).map(NodeRow::failing)
+                        .orElseGet(() -> owners.stream().anyMatch(owner -> m.row(owner.id()).isEmpty())))
+                .filter(m -> m.row(member.id()).isEmpty() && !isMeeting(m, member)).findFirst();
     }
 
     /** The operator resets only a spare that was an empty primary before, and the others go on knowing that one. */

@@ -121,10 +121,11 @@ public final class Succession {
                 || s.ownerOfAll(shard()).filter(o -> o.id().equals(newcomer.id()) || newcomer.replicaOf(o.id())).isPresent());
     }
 
-    /** A volume without node affinity has other files on each worker. Those of a replica or an empty node hold no data that is missing. */
+    /** A volume without node affinity has other files on each worker. Only those of a present owner of slots hold missing data. */
     private boolean hasOldFiles(Member newcomer) {
-        return (newcomer.role() == Role.REPLICA || isEmpty(newcomer)) && ChangesByOthers.isForgotten(s.view(), newcomer)
-                && s.view().voters().anyMatch(primary -> newcomer.row(primary.id()).isPresent());
+        boolean replaced = newcomer.voter() && Membership.servesNothing(s, newcomer);
+        return (newcomer.role() == Role.REPLICA || isEmpty(newcomer) || replaced) && ChangesByOthers.isForgotten(s.view(), newcomer)
+                && s.view().voters().anyMatch(primary -> !primary.id().equals(newcomer.id()) && newcomer.row(primary.id()).isPresent());
     }
 
     private SlotRanges shard() {
