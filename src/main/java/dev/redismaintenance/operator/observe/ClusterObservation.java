@@ -2,6 +2,7 @@ package dev.redismaintenance.operator.observe;
 
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.node.NodeReport;
+import dev.redismaintenance.cluster.node.Setting;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.ViewBuilder;
@@ -99,6 +100,9 @@ record ClusterObservation(
     ClusterObservation including(
             MaintenanceRequest request, String pod, Optional<NodeId> node, NamespaceMemory namespace, Instant now) {
         MemberSearch wider = members().including(pod);
+        for (String removed : removedWithSetting(request)) {
+            wider = wider.including(removed);
+        }
         boolean named = node.flatMap(view::member)
                         .filter(member -> member.pod().isEmpty())
                         .isEmpty()
@@ -115,5 +119,24 @@ record ClusterObservation(
                 ids,
                 namespace,
                 now);
+    }
+
+    /** Returns the pods whose servers somebody has removed from the cluster, and that still have a setting for the request to restore. */
+    private List<String> removedWithSetting(MaintenanceRequest request) {
+        String name = Setting.ALLOW_REPLICA_MIGRATION;
+        Optional<String> pinned = Optional.of(Setting.given(name));
+        return records
+                .of(request)
+                .filter(live -> !request.wants())
+                .flatMap(live -> live.snapshot().placement())
+                .stream()
+                .flatMap(recorded -> members().emptySiblings().stream()
+                        .filter(probe -> probe.report()
+                                .filter(now -> now.setting(name).equals(pinned))
+                                .flatMap(now -> recorded.setting(now.id(), name))
+                                .filter(was -> !Setting.isOurs(name, was))
+                                .isPresent()))
+                .map(probe -> probe.pod().name())
+                .toList();
     }
 }
