@@ -45,9 +45,13 @@ public final class Promotion {
                 + ". Do not shut its worker down";
     }
 
-    /** Returns a wait, or empty if the node was not promoted or the waiting time is over. */
+    /**
+     * Returns a wait, or empty if the node was not promoted or the waiting time is over. An automatic maintenance waits for the failed
+     * node as for any absent replica. That wait knows the deadline of the worker, and whether the node can return at all.
+     */
     static Optional<Decision> await(Situation s, Request request) {
         return since(s, request)
+                .filter(at -> s.automatic().isEmpty())
                 .map(at -> at.plus(WAIT_FOR_FAILED_NODE))
                 .filter(Instant.parse(request.now())::isBefore)
                 .map(until -> Decisions.wait(

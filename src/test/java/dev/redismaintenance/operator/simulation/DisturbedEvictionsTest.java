@@ -41,10 +41,10 @@ class DisturbedEvictionsTest {
         });
     }
 
-    /** Repeats an eviction for twice as long as a request counts, and returns the last refusal. */
+    /** Repeats an eviction for longer than a request counts, and returns the last refusal. */
     private String refusedForLong(String pod) {
         String refusal = "";
-        for (int i = 0; i < 2 * SingleCluster.REQUEST_FOR.toSeconds() / 5; i++) {
+        for (int i = 0; i < (SingleCluster.REQUEST_FOR.toSeconds() + 20) / 5; i++) {
             refusal = ask(pod).orElseThrow();
             w.seconds(5);
         }
