@@ -21,6 +21,7 @@ final class Administrator implements Oracle {
     /** The first answers only say that a maintenance starts. */
     private static final int NAMED_WITHIN = 30;
 
+    private static final String NEW_PASSWORD = "ACL SETUSER default";
     private static final Pattern COMMAND = Pattern.compile("kubectl (delete|describe) pod (\\S+) -n cache");
     private static final Pattern MEET = Pattern.compile("on (\\S+): CLUSTER MEET (\\S+)");
 
@@ -110,7 +111,7 @@ final class Administrator implements Oracle {
             cluster.servers.personMeets(meet.group(1), meet.group(2));
             return Optional.of(meet.group());
         }
-        if (message.contains("ACL SETUSER default")) {
+        if (message.contains(NEW_PASSWORD)) {
             run.workloads.acceptNewPassword(held.pod());
             return Optional.of("the new password is accepted");
         }
@@ -128,7 +129,21 @@ final class Administrator implements Oracle {
 
     /** Does what the status of a maintenance advises. */
     Optional<String> followStatus() {
-        return forceFailover().or(this::skipRestore);
+        return forceFailover().or(this::skipRestore).or(this::acceptPassword);
+    }
+
+    /** An update stops without a hold if the last updated pod cannot replicate. Only its maintenance names the repair then. */
+    private Optional<String> acceptPassword() {
+        Optional<String> pod = run.maintenances().stream()
+                .filter(m -> refusals.held().isEmpty() && m.getSpec().getPodName() != null)
+                .filter(m -> run.namespace
+                        .condition(m.getMetadata().getName(), ConditionType.Ready)
+                        .filter(ready -> ready.getMessage().contains(NEW_PASSWORD))
+                        .isPresent())
+                .map(m -> m.getSpec().getPodName())
+                .findFirst();
+        pod.ifPresent(run.workloads::acceptNewPassword);
+        return pod.map(any -> "the new password is accepted");
     }
 
     /** Follows that advice only for a shard whose primary has lost its files. */
@@ -243,6 +258,9 @@ final class Administrator implements Oracle {
     }
 
     private String cancel() {
+        if (refusals.held().isEmpty() && refusals.lastCallFailed()) {
+            return "the next call of the webhook is awaited";
+        }
         if (refusals.held().isEmpty() && run.withOperator) {
             run.findings.violated(
                     Rule.EVERYTHING_ENDS, "nothing is held or broken, and nothing moves\n" + run.namespace);

@@ -17,6 +17,7 @@ final class Refusals {
 
     private final Run run;
     private final Map<String, Integer> admittedAt = new HashMap<>();
+    private final Map<String, Integer> failedAt = new HashMap<>();
     private final Map<String, Held> byPod = new TreeMap<>();
     private final Map<String, Disruption.Kind> kinds = new HashMap<>();
 
@@ -31,7 +32,10 @@ final class Refusals {
     private void answered(Disruption request, Optional<String> refusal) {
         String pod = request.pod();
         kinds.put(pod, request.kind());
-        if (!refusal.equals(OperatorPods.FAILED)) {
+        if (refusal.equals(OperatorPods.FAILED)) {
+            failedAt.put(pod, run.story.now());
+        } else {
+            failedAt.remove(pod);
             run.story.tellChange("webhook for " + pod, refusal.orElse("admitted"));
         }
         noteStates(pod, request.kind());
@@ -64,6 +68,11 @@ final class Refusals {
     /** Returns whether a tool keeps asking for the pod, and the webhook admits that. */
     boolean isAdmitted(String pod) {
         return admittedAt.containsKey(pod) && run.story.now() - admittedAt.get(pod) <= REPEATED_WITHIN;
+    }
+
+    /** Returns whether a tool keeps asking for a pod, and its last call of the webhook has failed on the way. */
+    boolean lastCallFailed() {
+        return failedAt.values().stream().anyMatch(at -> run.story.now() - at <= REPEATED_WITHIN);
     }
 
     boolean wasJustAdmitted(String pod) {
