@@ -2,17 +2,20 @@ package dev.redismaintenance.operator.simulation;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.redismaintenance.api.Condition;
 import dev.redismaintenance.api.ConditionType;
 import dev.redismaintenance.api.Mode;
+import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.SlotRanges;
 import dev.redismaintenance.memory.Flavour;
 import dev.redismaintenance.memory.Timing;
 import dev.redismaintenance.memory.Topology;
 import dev.redismaintenance.operator.simulation.world.Activities;
+import dev.redismaintenance.operator.simulation.world.Activity;
 import dev.redismaintenance.operator.simulation.world.Owner;
 import dev.redismaintenance.operator.simulation.world.SharedNamespace;
 import dev.redismaintenance.operator.simulation.world.WatchedCluster;
@@ -444,5 +447,162 @@ class OwnersChangesTest {
 
         assertEquals("worker-0", namespace.pods.machineOf("cache-5"));
         assertTrue(cache.servers.agreed());
+    }
+
+    /** Runs until the maintenance has recorded a spare node, which it has not attached yet. */
+    private void untilLoanIsRecorded() {
+        namespace.within(
+                60,
+                "the loan",
+                () -> namespace
+                        .condition("patch", ConditionType.Ready)
+                        .filter(ready -> ready.getMessage().contains("cache-6 will "))
+                        .isPresent());
+    }
+
+    @Test
+    void an_empty_node_that_the_owner_attaches_just_before_it_is_borrowed_returns_to_that_primary() {
+        begin(Topology.of(List.of(0, 1, 2), 1), Flavour.VALKEY_9, Volume.NETWORK);
+        namespace.kubernetes.apply("patch", "cache-0", spec -> {});
+        untilLoanIsRecorded();
+        namespace.operators.get(0).freeze(true);
+        owner.replicate("cache-6", "cache-1");
+        // the other shard must not have a replica to spare
+        owner.delNode("cache-5");
+        namespace.seconds(10);
+        namespace.operators.get(0).freeze(false);
+        namespace.within(60, "the release", () -> namespace.isReleased("patch"));
+        leave();
+        assertEquals(Optional.of("cache-1"), cache.servers.primaryOf("cache-6"));
+    }
+
+    @Test
+    void a_node_that_the_owner_attaches_stays_a_replica_although_it_was_to_be_borrowed_for_new_slots() {
+        begin(Topology.of(List.of(1, 1, 0), 2), Flavour.VALKEY_9, Volume.NETWORK);
+        enter("cache-5");
+        cache.disturb();
+        cache.servers.personReshards("cache-0", "cache-5", SlotRanges.of(0, 99));
+        untilLoanIsRecorded();
+        owner.replicate("cache-6", "cache-2");
+        leave();
+        assertEquals(Optional.of("cache-2"), cache.servers.primaryOf("cache-6"));
+    }
+
+    @Test
+    void a_borrowed_node_that_another_maintenance_has_promoted_returns_after_that_one() {
+        begin(Topology.of(3, 1, 1), Flavour.VALKEY_9, Volume.NETWORK);
+        enter("cache-3");
+        owner.delNode("cache-3");
+        namespace.kubernetes.apply("second", "cache-0", spec -> spec.setEvictHaReplica(false));
+        namespace.within(60, "the handover", () -> cache.ownsSlots("cache-6"));
+        namespace.kubernetes.delete("patch");
+        namespace.seconds(20);
+        assertEquals(
+                Reason.WaitingToReturn.name(),
+                namespace.condition("patch", ConditionType.Ready).orElseThrow().getReason());
+        namespace.kubernetes.delete("second");
+        namespace.finish(100);
+        assertEquals(Optional.empty(), cache.servers.primaryOf("cache-6"));
+    }
+
+    private void migrate(String name, String pod) {
+        namespace.kubernetes.apply(name, pod, spec -> spec.setDemoteNode(false));
+        namespace.within(60, "the migration", () -> namespace.isReleased(name));
+    }
+
+    @Test
+    void a_replica_that_the_owner_removes_gets_its_setting_back() {
+        begin(Topology.of(4, 1, 0), Flavour.VALKEY_9, Volume.NETWORK);
+        migrate("patch", "cache-0");
+        owner.delNode("cache-4");
+        namespace.seconds(10);
+        leave();
+        assertEquals("yes", cache.servers.setting("cache-4", "cluster-allow-replica-migration"));
+        assertFalse(cache.servers.isMember("cache-4"));
+    }
+
+    @Test
+    void the_slots_of_a_rebalance_return_to_their_node_although_another_maintenance_has_moved_them_on() {
+        begin(Topology.of(3, 0, 1), Flavour.VALKEY_9, Volume.NETWORK);
+        enter("cache-3");
+        owner.rebalance();
+        SlotRanges slots = cache.servers.slots("cache-3");
+        namespace.within(60, "they move away", () -> !cache.ownsSlots("cache-3") && namespace.isReleased("patch"));
+        migrate("second", "cache-0");
+        namespace.kubernetes.delete("patch");
+        namespace.seconds(30);
+        namespace.kubernetes.delete("second");
+        namespace.finish(100);
+        assertEquals(slots, cache.servers.slots("cache-3"));
+    }
+
+    @Test
+    void a_replica_that_has_followed_the_last_slot_returns_although_it_is_in_a_maintenance_of_its_own() {
+        begin(Topology.of(4, 1, 0), Flavour.REDIS_7, Volume.NETWORK);
+        namespace.kubernetes.apply("replica", "cache-7", spec -> spec.setEvictHaReplica(false));
+        namespace.within(60, "the release", () -> namespace.isReleased("replica"));
+        cache.fail("cache-7");
+        migrate("patch", "cache-3");
+        namespace.operators.get(0).freeze(true);
+        cache.servers.restart("cache-7");
+        namespace.seconds(5);
+        namespace.operators.get(0).freeze(false);
+        assertNotEquals(Optional.of("cache-3"), cache.servers.primaryOf("cache-7"), "it has followed the last slot");
+        namespace.kubernetes.delete("patch");
+        namespace.within(60, "the end", () -> namespace.kubernetes.get("patch").isEmpty());
+        assertEquals(Optional.of("cache-3"), cache.servers.primaryOf("cache-7"));
+    }
+
+    @Test
+    void a_pod_on_its_old_files_brings_no_removed_node_back() {
+        drained(Volume.HOST_PATH);
+        uncordon("worker-0");
+        owner.delNode("cache-4");
+        namespace.pods.scheduler().fitsOnly("cache-5", "worker-0");
+        namespace.start(new Activities(namespace).evict(List.of("cache-5"), Activities.RETRY));
+        namespace.finish(100);
+        assertEquals("worker-0", namespace.pods.machineOf("cache-5"));
+        assertTrue(cache.servers.inSync("cache-5"));
+        assertFalse(cache.servers.isMember("cache-4"));
+    }
+
+    @Test
+    void a_pod_on_the_old_files_of_a_replaced_primary_gives_up_their_slots_and_is_joined() {
+        begin(Topology.of(3, 1, 0), Flavour.VALKEY_9, Volume.NETWORK);
+        NodeId first = cache.servers.id("cache-0");
+        namespace.pods.onHostPath("cache-0");
+        namespace.addWorker("worker-6");
+        namespace.pods.scheduler().fitsOnly("cache-0", "worker-6");
+        cache.servers.replaceLostPrimaries();
+        cache.fail("cache-0");
+        namespace.delete("cache-0");
+        namespace.within(60, "the election", () -> cache.ownsSlots("cache-3") && cache.servers.up("cache-0"));
+        cache.pods().forEach(pod -> cache.servers.personForgets(pod, first));
+        namespace.start(owner.addNode("cache-0").then(Activity.once(() -> owner.replicate("cache-0", "cache-3"))));
+        namespace.seconds(30);
+
+        // all other pods get new addresses first, so the old files lead to none of them
+        namespace.pods.scheduler().fitsOnly("cache-0", "worker-0");
+        namespace.start(new Activities(namespace).update(cache));
+        namespace.finish(300);
+
+        assertEquals(first, cache.servers.id("cache-0"));
+        assertEquals(Optional.of("cache-3"), cache.servers.primaryOf("cache-0"));
+    }
+
+    @Test
+    void a_promoted_pod_of_a_drain_does_not_wait_for_a_primary_that_the_owner_has_removed() {
+        begin(Topology.of(4, 1, 0), Flavour.VALKEY_9, Volume.NETWORK);
+        namespace.start(new Activities(namespace).drainAgainstBudget("worker-4"));
+        namespace.within(60, "the release", () -> namespace.isReleased("worker-4"));
+        cache.fail("cache-0");
+        namespace.within(60, "the election", () -> cache.ownsSlots("cache-4"));
+        namespace.seconds(20);
+
+        cache.servers.restart("cache-0");
+        cache.servers.tick(5);
+        owner.delNode("cache-0");
+
+        namespace.within(60, "the slots move", () -> !cache.ownsSlots("cache-4"));
     }
 }
