@@ -7,7 +7,6 @@ import dev.redismaintenance.cluster.node.ServerRun;
 import dev.redismaintenance.cluster.node.ServerRun.Standing;
 import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.Member;
-import dev.redismaintenance.cluster.view.Placement;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -134,7 +133,7 @@ public record ChangesByOthers(
                 && (isSameRun(node)
                         || wasResetHard(node)
                         || !recorded.predecessors().isEmpty()
-                        || !mayHaveMigrated(node));
+                        || !mayHaveFollowedSpare(node));
     }
 
     /** A scale-in gives all slots of a shard to the primaries of other shards, and its nodes follow the last slot. */
@@ -157,24 +156,13 @@ public record ChangesByOthers(
                 .orElseGet(() -> node.role() == Role.PRIMARY && !node.voter());
     }
 
-    /**
-     * A restart resets {@code cluster-allow-replica-migration}. A shard with two replicas then gives one to a primary that has none
-     * (clusterCron). A node also follows its last primary into another shard, if that primary was a spare and has gone home.
-     */
-    private boolean mayHaveMigrated(Member node) {
-        Placement placement = recorded.placement();
+    /** A node follows its last primary into another shard, if that primary was a spare and has gone home. */
+    private boolean mayHaveFollowedSpare(Member node) {
         NodeId primary = view.primaryOf(node.id()).orElseThrow().id();
-        boolean followedSpare = placement.afterwards().containsKey(node.id())
+        return recorded.placement().afterwards().containsKey(node.id())
                 || view.shardOf(primary)
                         .anyMatch(m -> recorded.loans().stream()
                                 .anyMatch(loan -> loan.spare().equals(m.id())));
-        SlotRanges shard = placement.shardSlots(node.id());
-        long copies = placement.positions().keySet().stream()
-                .filter(id -> placement.shardSlots(id).equals(shard))
-                .count();
-        return followedSpare
-                || (copies + recorded.loans().size() > 2
-                        && recorded.mayHaveBeenOrphaned(placement.shardSlots(primary), view));
     }
 
     private boolean mayBeEmptied() {

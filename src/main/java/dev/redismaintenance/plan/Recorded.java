@@ -90,22 +90,6 @@ public record Recorded(String snapshot, Placement placement, List<Loan> loans, b
         return !transfers.isEmpty();
     }
 
-    /**
-     * Returns whether the servers may have moved a replica to this recorded shard. A primary is not orphaned while it keeps a replica or a
-     * spare. A node that still answers at its recorded address has not been evicted.
-     */
-    public boolean mayHaveBeenOrphaned(SlotRanges shard, ClusterView view) {
-        boolean own = shard.equals(placement.shardSlots(placement.node()));
-        long stayed = placement.positions().values().stream()
-                .filter(was -> !was.id().equals(placement.node()) && !placement.wasDown(was.id()))
-                .flatMap(was -> view.member(was.id()).filter(m -> m.reachable() && m.address().equals(was.address())).stream())
-                .filter(m -> (own && loans.stream().anyMatch(loan -> loan.spare().equals(m.id())))
-                        || (placement.shardSlots(m.id()).equals(shard)
-                                && view.primaryOf(m.id()).filter(primary -> primary.slots().intersects(shard)).isPresent()))
-                .count();
-        return stayed < 2;
-    }
-
     /** All slots that were told to go. */
     public SlotRanges told() {
         return SlotRanges.union(transfers.stream().map(Transfer::slots));

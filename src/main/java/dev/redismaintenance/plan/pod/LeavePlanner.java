@@ -78,12 +78,15 @@ import java.util.stream.Stream;
  */
 public final class LeavePlanner {
     private final Situation s;
+    /** Unlike the snapshot of {@link #s}, it does not anticipate the end of other maintenances. */
+    private final Optional<Recorded> asTaken;
     private final Request request;
     private final boolean outOfPatience;
     private final boolean changedByOthers;
 
     private LeavePlanner(Situation situation, Request request, boolean outOfPatience) {
         this.s = situation.toRestore();
+        this.asTaken = situation.recorded();
         this.request = request;
         this.outOfPatience = outOfPatience && request.skipShardsRestore();
         this.changedByOthers = ChangesByOthers.exist(s);
@@ -386,7 +389,7 @@ public final class LeavePlanner {
     }
 
     private Optional<Decision> returnMigratedReplicas() {
-        return request.skipShardsRestore() ? Optional.empty() : new MigratedReplicas(s, s.recorded().orElseThrow()).next();
+        return request.skipShardsRestore() ? Optional.empty() : new MigratedReplicas(s, asTaken.orElseThrow()).next();
     }
 
     private Optional<Decision> returnSpares() {
@@ -474,7 +477,8 @@ public final class LeavePlanner {
      */
     private Optional<Decision> passOn(Member spare, Loan loan) {
         SlotRanges own = spare.slots().minus(s.guests());
-        if (s.recorded().orElseThrow().servedShards(loan).noneMatch(shard -> own.equals(shard.minus(s.guests())))) {
+        Stream<SlotRanges> served = Stream.concat(Stream.of(shard()), s.recorded().orElseThrow().servedShards(loan));
+        if (served.noneMatch(shard -> own.equals(shard.minus(s.guests())))) {
             return Optional.empty();
         }
         Candidates candidates = new Candidates(s, spare, s.awayWithoutTarget().down(), true);

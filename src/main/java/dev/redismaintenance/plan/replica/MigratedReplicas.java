@@ -44,7 +44,7 @@ public final class MigratedReplicas {
 
     public Optional<Decision> next() {
         Set<NodeId> others = new TreeSet<>(s.lent());
-        recorded.loans().forEach(l -> others.add(l.spare()));
+        s.loans().forEach(l -> others.add(l.spare()));
         return placement.positions().values().stream()
                 .filter(was -> !was.id().equals(placement.node()) && !others.contains(was.id()))
                 .filter(was -> belonged(was.id(), shard) || mayBeFormerPrimary(was))

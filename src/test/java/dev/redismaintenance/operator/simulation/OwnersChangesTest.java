@@ -605,4 +605,59 @@ class OwnersChangesTest {
 
         namespace.within(60, "the slots move", () -> !cache.ownsSlots("cache-4"));
     }
+
+    @Test
+    void a_borrowed_node_that_is_the_primary_during_a_rebalance_is_empty_again_in_the_end() {
+        begin(Topology.of(3, 1, 1), Flavour.VALKEY_9, Volume.NETWORK);
+        enter("cache-3");
+        cache.disturb();
+        assertTrue(cache.servers.personFailsOver("cache-6"));
+        namespace.seconds(5);
+        cache.servers.personReshards("cache-6", "cache-1", SlotRanges.of(0, 99));
+        namespace.seconds(30);
+
+        leave();
+
+        assertFalse(cache.ownsSlots("cache-6"));
+        assertEquals(Optional.empty(), cache.servers.primaryOf("cache-6"));
+    }
+
+    @Test
+    void a_pod_that_the_owner_moves_right_after_its_restart_keeps_its_new_shard() {
+        begin(Topology.of(List.of(2, 1, 1), 0), Flavour.VALKEY_9, Volume.NETWORK);
+        namespace.kubernetes.apply("patch", "cache-3", spec -> spec.setEvictHaReplica(false));
+        namespace.within(60, "the release", () -> namespace.isReleased("patch"));
+        namespace.operators.get(0).freeze(true);
+        String address = cache.servers.ip("cache-5");
+        namespace.delete("cache-3");
+        namespace.delete("cache-5");
+        namespace.seconds(40);
+        assertNotEquals(address, cache.servers.ip("cache-5"), "the other shard was without its replica");
+        owner.replicate("cache-3", "cache-2");
+        namespace.operators.get(0).freeze(false);
+
+        leave();
+
+        assertEquals(Optional.of("cache-2"), cache.servers.primaryOf("cache-3"));
+    }
+
+    @Test
+    void a_replica_that_the_owner_moves_in_its_own_maintenance_is_not_taken_for_one_that_has_followed_slots() {
+        begin(Topology.of(4, 1, 0), Flavour.VALKEY_9, Volume.NETWORK);
+        for (String pod : List.of("cache-0", "cache-5")) {
+            namespace.kubernetes.apply(pod, pod, spec -> spec.setEvictHaReplica(false));
+            namespace.within(60, "the release", () -> namespace.isReleased(pod));
+        }
+        namespace.seconds(5);
+        owner.replicate("cache-5", "cache-4");
+        namespace.seconds(5);
+        migrate("patch", "cache-1");
+
+        namespace.kubernetes.delete("cache-0");
+        namespace.seconds(30);
+        namespace.kubernetes.delete("patch");
+        namespace.within(60, "the end", () -> namespace.kubernetes.get("patch").isEmpty());
+
+        assertEquals(Optional.of("cache-0"), cache.servers.primaryOf("cache-5"));
+    }
 }
