@@ -568,6 +568,10 @@ public final class InMemoryCluster implements Servers {
     }
 
     /** Does it have keys, in memory or on its disk? */
+    public synchronized boolean holdsKeys(String pod, SlotRanges slots) {
+        return bus.named(pod).data.keySet().stream().anyMatch(slots::contains);
+    }
+
     public synchronized boolean holdsKeys(String pod) {
         return !bus.named(pod).data.isEmpty();
     }

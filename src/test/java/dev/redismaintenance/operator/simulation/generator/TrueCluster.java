@@ -156,11 +156,11 @@ final class TrueCluster {
                 .toList();
     }
 
-    /** Returns whether the pod has keys of a shard of which no running server has any. */
+    /** Returns whether the pod has keys of a shard of which no running server has any. Keys of slots that have moved away do not count. */
     boolean hasLastFiles(String pod) {
         Optional<String> primary = primaryFor(pod);
         return primary.isPresent()
-                && servers.holdsKeys(pod)
+                && servers.holdsKeys(pod, servers.slots(primary.get()))
                 && pods().stream()
                         .noneMatch(other -> servers.up(other)
                                 && servers.holdsKeys(other)
