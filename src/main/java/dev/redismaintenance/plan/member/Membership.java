@@ -88,10 +88,11 @@ public final class Membership {
         boolean otherFiles = s.recorded().filter(r -> !r.predecessors().isEmpty()).isPresent()
                 && ChangesByOthers.isForgotten(s.view(), member);
         return member.report().filter(r -> otherFiles).stream().flatMap(r -> r.rows().stream())
-                .filter(row -> !row.myself() && !row.handshake() && row.slots().isEmpty() && !member.replicaOf(row.id()))
+                .filter(row -> !row.myself() && !member.replicaOf(row.id()) && s.view().member(row.id()).filter(Member::isolated)
+                        .isPresent())
                 .filter(row -> s.view().voters().noneMatch(m -> !m.id().equals(member.id()) && m.row(row.id()).isPresent())).findFirst()
                 .map(row -> Decisions.act(new Step.Forget(row.id(), Set.of(member.id())), Reason.WaitingForMember, member.name()
-                        + " has started with old files; running CLUSTER FORGET there for the former node " + row.id().brief()));
+                        + " has started with old files; running CLUSTER FORGET there for the removed node " + row.id().brief()));
     }
 
     /** Old files can claim slots that have failed over since. The server gives those up when it meets an owner with a higher epoch. */
