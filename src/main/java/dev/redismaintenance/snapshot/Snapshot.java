@@ -29,6 +29,10 @@ public record Snapshot(String name, Optional<String> kind, String podLabel, Stri
 
     private static final int NAME_MAX = 253;
 
+    public Snapshot {
+        placement = placement.map(recorded -> loans.isEmpty() ? recorded : recorded.withLoans(loans));
+    }
+
     /** Recorded ahead: no maintenance deletes it. */
     public boolean requested() {
         return kind.filter(REQUESTED::equals).isPresent();

@@ -143,6 +143,15 @@ public record Placement(NodeId node, String podName, String activation, String t
         return with(sparesHome(positions, lentByOthers, others), afterwards);
     }
 
+    /** With each spare in the shard from which it was borrowed. Somebody may have moved it there after the snapshot. */
+    public Placement withLoans(Collection<Loan> loans) {
+        Map<NodeId, Position> found = new TreeMap<>(positions);
+        loans.forEach(loan -> loan.former().map(this::shardSlots).filter(shard -> !shard.equals(shardSlots(loan.spare())))
+                .flatMap(shard -> owner(positions, shard)).ifPresent(primary -> found.computeIfPresent(loan.spare(),
+                        (id, was) -> was.slots().isEmpty() ? was.following(Optional.of(primary)) : was)));
+        return with(found, afterwards);
+    }
+
     static Map<NodeId, Position> sparesHome(Map<NodeId, Position> positions, Collection<NodeId> lentByOthers,
             Collection<Placement> others) {
         Map<NodeId, Position> home = new TreeMap<>(positions);

@@ -204,8 +204,8 @@ public final class Succession {
     /** Somebody may have moved the old node to another shard since the snapshot. The others know that only until they forget its ID. */
     private Optional<Decision> joinLastShard(NodeId old) {
         Member node = s.target().orElseThrow();
-        boolean movedByOperator = s.lent().contains(old) || s.lent().contains(node.id()) || recorded.slotsMoved() || !s.guests().isEmpty()
-                || recorded.placement().afterwards().containsKey(node.id());
+        boolean movedByOperator = s.lent().contains(old) || s.lent().contains(node.id()) || recorded.slotsMoved()
+                || s.guests().intersects(shard()) || recorded.placement().afterwards().containsKey(node.id());
         return s.view().primaryOf(old)
                 .filter(primary -> isEmpty(node) && !movedByOperator && !recorded.isNamed() && !shard().isEmpty())
                 .filter(primary -> primary.voter() && primary.reachable() && !primary.slots().intersects(shard()))

@@ -126,7 +126,17 @@ public final class DownMember {
         return atStart(s)
                 && s.loans().isEmpty()
                 && s.transfers().isEmpty()
+                && !isRestarting(s)
                 && (s.target().filter(Member::reachable).isEmpty() || returnedAsFormerPrimary(s));
+    }
+
+    /** A pod that has started empty before will do so again, and only the snapshot tells where it belongs. */
+    private static boolean isRestarting(Situation s) {
+        return !s.recorded().orElseThrow().predecessors().isEmpty()
+                && s.pod()
+                        .filter(pod -> pod.terminating()
+                                || (!pod.running() && pod.reach().standstill().isEmpty()))
+                        .isPresent();
     }
 
     private static boolean returnedAsFormerPrimary(Situation s) {

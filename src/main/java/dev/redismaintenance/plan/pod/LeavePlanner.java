@@ -468,7 +468,10 @@ public final class LeavePlanner {
             // they are away for another maintenance, and come back to it
             return s.view().member(former).filter(m -> m.role() == Role.PRIMARY && m.reachable()).stream().toList();
         }
-        return shard.isEmpty() ? s.view().primaryOf(former).filter(Member::voter).stream().toList() : ownersOf(shard);
+        // after a rebalance, the shard has other slots, and its nodes lead to it
+        SlotRanges own = shard.minus(s.guests());
+        return s.view().primaryOf(former).filter(primary -> primary.voter() && (shard.isEmpty() || primary.slots().intersects(own)))
+                .map(List::of).orElseGet(() -> ownersOf(shard));
     }
 
     /**

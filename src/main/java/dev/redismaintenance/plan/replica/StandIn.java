@@ -4,6 +4,7 @@ import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.view.Loan;
 import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.gate.UnavailableNodes;
+import dev.redismaintenance.plan.ChangesByOthers;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Decisions;
 import dev.redismaintenance.plan.Reason;
@@ -101,7 +102,10 @@ public final class StandIn {
             if (loading.isPresent()) {
                 return loading.map(m -> Candidates.await(m, source, going));
             }
-            return spares.best().map(loan -> Decisions.gated(s, s.view().afterReplicate(loan.spare(), Optional.of(source.id())),
+            // a replica that somebody has moved to this shard would not find back here once it is detached
+            boolean stays = !going.equals(source.id()) && ChangesByOthers.exist(s);
+            return spares.best().filter(loan -> !stays).map(loan -> Decisions.gated(s, s.view().afterReplicate(loan.spare(),
+                    Optional.of(source.id())),
                     away, touched(loan.spare()), new Step.RecordLoan(loan), Reason.MovingReplicaDuty,
                     s.view().members().get(loan.spare()).name() + " will " + duty));
         }

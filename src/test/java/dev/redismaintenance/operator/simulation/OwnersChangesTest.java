@@ -660,4 +660,70 @@ class OwnersChangesTest {
 
         assertEquals(Optional.of("cache-0"), cache.servers.primaryOf("cache-5"));
     }
+
+    @Test
+    void a_borrowed_replica_returns_to_its_shard_after_a_rebalance() {
+        begin(Topology.of(List.of(1, 2, 1), 0), Flavour.VALKEY_9, Volume.NETWORK);
+        enter("cache-3");
+        cache.disturb();
+        cache.servers.personReshards("cache-1", "cache-2", SlotRanges.of(5461, 5999));
+        namespace.seconds(10);
+
+        leave();
+
+        assertEquals(Optional.of("cache-1"), cache.servers.primaryOf("cache-4"));
+        assertEquals(Optional.of("cache-1"), cache.servers.primaryOf("cache-6"));
+    }
+
+    @Test
+    void a_node_that_the_owner_has_moved_to_another_shard_is_not_replaced_there() {
+        begin(Topology.of(3, 1, 1), Flavour.VALKEY_9, Volume.NETWORK);
+        namespace.kubernetes.apply("patch", "cache-3", spec -> spec.setEvictHaReplica(false));
+        namespace.within(60, "the release", () -> namespace.isReleased("patch"));
+        namespace.seconds(3);
+        owner.replicate("cache-3", "cache-1");
+        namespace.kubernetes.change("patch", spec -> spec.setEvictHaReplica(true));
+        namespace.seconds(30);
+
+        leave();
+
+        assertEquals(Optional.of("cache-1"), cache.servers.primaryOf("cache-3"));
+    }
+
+    @Test
+    void a_pod_that_restarts_empty_keeps_the_shard_that_it_was_given_while_other_slots_have_moved() {
+        begin(Topology.of(List.of(1, 1, 1, 0), 0), Flavour.VALKEY_9, Volume.EMPTY_DIR);
+        enter("cache-4");
+        owner.replicate("cache-4", "cache-1");
+        cache.servers.personSets("cache-5", "cluster-allow-replica-migration", "no");
+        namespace.seconds(10);
+        migrate("second", "cache-3");
+
+        namespace.delete("cache-4");
+        namespace.seconds(40);
+
+        assertEquals(Optional.of("cache-1"), cache.servers.primaryOf("cache-4"));
+    }
+
+    @Test
+    void a_pod_that_was_down_at_its_second_snapshot_is_joined_again_after_its_eviction() {
+        begin(Topology.of(3, 1, 0), Flavour.VALKEY_9, Volume.EMPTY_DIR);
+        namespace.addWorker("worker-6");
+        namespace.pods.scheduler().fitsOnly("cache-5", "worker-6");
+        drain("worker-5");
+        cache.fail("cache-5");
+        namespace.seconds(15);
+        namespace.kubernetes.apply("patch", "cache-5", spec -> {});
+        namespace.within(60, "the release", () -> namespace.isReleased("patch"));
+        cache.servers.restart("cache-5");
+        namespace.pods.uncordon("worker-5");
+        namespace.seconds(30);
+
+        namespace.pods.scheduler().gracePeriod(20);
+        namespace.delete("cache-5");
+        namespace.kubernetes.delete("patch");
+        namespace.finish(100);
+
+        assertEquals(Optional.of("cache-2"), cache.servers.primaryOf("cache-5"));
+    }
 }

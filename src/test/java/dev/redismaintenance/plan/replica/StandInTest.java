@@ -1,8 +1,13 @@
 package dev.redismaintenance.plan.replica;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.redismaintenance.cluster.NodeId;
+import dev.redismaintenance.cluster.view.Loan;
+import dev.redismaintenance.cluster.view.Placement;
+import dev.redismaintenance.cluster.view.PodRecord;
 import dev.redismaintenance.memory.Flavour;
 import dev.redismaintenance.memory.Maintenance;
 import dev.redismaintenance.memory.Simulation;
@@ -13,6 +18,9 @@ import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Step;
 import dev.redismaintenance.plan.Story;
 import dev.redismaintenance.server.ServerException.Kind;
+import dev.redismaintenance.snapshot.Snapshot;
+import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -91,5 +99,19 @@ class StandInTest {
         Story story = Story.of(NO_REPLICA, Flavour.REDIS_7, Timing.SLOW, "cache-0").stopsBefore(Step.Replicate.class);
         story.cluster().personReplicates("cache-3", "cache-0");
         return story;
+    }
+
+    /** The maintenance of the spare itself takes its home from this snapshot. */
+    @Test
+    void one_that_a_person_has_moved_since_the_snapshot_is_recorded_in_the_shard_from_which_it_is_borrowed() {
+        Story story = Story.of(Topology.of(3, 1, 0), "cache-3").stopsBefore(Step.WriteMark.class);
+        Placement taken = story.situation().recorded().orElseThrow().placement();
+        NodeId spare = story.cluster().id("cache-5");
+        Loan loan = new Loan(spare, Optional.of(story.cluster().id("cache-1")), List.of(), Optional.empty());
+
+        Snapshot found = new Snapshot("", Optional.empty(), "", "", Optional.of(taken), List.of(loan), List.of(), List.of(),
+                PodRecord.NONE, Optional.empty());
+
+        assertEquals(story.cluster().slots("cache-1"), found.placement().orElseThrow().shardSlots(spare));
     }
 }
