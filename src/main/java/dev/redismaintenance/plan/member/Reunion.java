@@ -208,9 +208,11 @@ public final class Reunion {
         }
         Member next = lost.get(0);
         List<Member> voters = here.stream().filter(Member::voter).toList();
-        // the cluster serves without this node, so nobody has to check the disks first
-        if (found.size() == here.size() - 1 && !next.voter() && s.view().voters().allMatch(Member::goodVoter)) {
-            return Optional.of(meet(introducer(next, hub), next, Reason.WaitingForMember, next.name() + " knows only old addresses"));
+        // the cluster serves without these nodes, so nobody has to check the disks first
+        boolean serves = s.view().voters().allMatch(v -> v.goodVoter() && found.contains(v.id()));
+        Reason reason = serves ? Reason.WaitingForMember : Reason.Reuniting;
+        if (serves && found.size() == here.size() - 1) {
+            return Optional.of(meet(introducer(next, hub), next, reason, next.name() + " knows only old addresses"));
         }
         if (!claims(next)) {
             Optional<Member> suspected = suspectedPrimary();
@@ -221,10 +223,10 @@ public final class Reunion {
             }
             Optional<Member> other = voters.stream().filter(v -> !v.id().equals(hub.id())).findFirst();
             if (other.isPresent() && Membership.tellsAnotherAddress(hub)) {
-                return Optional.of(meet(other.get(), hub, Reason.Reuniting, what));
+                return Optional.of(meet(other.get(), hub, reason, what));
             }
         }
-        return Optional.of(meet(introducer(next, hub), next, Reason.Reuniting, what));
+        return Optional.of(meet(introducer(next, hub), next, reason, what));
     }
 
     /**

@@ -533,7 +533,7 @@ public final class LeavePlanner {
             return Optional.of(Decisions.act(new Step.RemoveMark(), Reason.CleaningUp, "removing the maintenance label from pod "
                     + request.podName() + "; " + how));
         }
-        Optional<Decision> awaited = returnToService().or(this::awaitReplicas);
+        Optional<Decision> awaited = returnToService().or(this::awaitReplicas).or(this::awaitPinnedReplica);
         if (awaited.isPresent()) {
             return awaited;
         }
@@ -560,6 +560,17 @@ public final class LeavePlanner {
                 .map(m -> BrokenLink.await(s.view(), m, primary.get(), m.name() + " does not replicate from " + primary.get().name()
                         + " yet; everything else is restored. If this does not change, repair its replication link, or set "
                         + "skipShardsRestore: true"));
+    }
+
+    /** A silent server keeps its setting, and may follow an ID that the node has lost. One that is down starts without the setting. */
+    private Optional<Decision> awaitPinnedReplica() {
+        return s.view().all().stream().filter(m -> !request.skipShardsRestore() && !s.transfers().isEmpty() && !m.reachable())
+                .filter(m -> m.pod().filter(PodFacts::running).isPresent() && !placement().wasDown(m.id()))
+                .filter(m -> Optional.ofNullable(placement().positions().get(m.id())).flatMap(Position::primary)
+                        .equals(Optional.of(placement().node())))
+                .findFirst().map(m -> Decisions.wait(Reason.WaitingForPod, "the replica " + m.name()
+                        + " does not answer, so it could not be "
+                        + "restored; everything else is restored. Bring its server back, or set skipShardsRestore: true"));
     }
 
     /** Whoever restores nothing waits for nothing; with its mark no pod is in service. */

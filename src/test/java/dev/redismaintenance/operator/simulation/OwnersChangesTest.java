@@ -20,6 +20,7 @@ import dev.redismaintenance.operator.simulation.world.Owner;
 import dev.redismaintenance.operator.simulation.world.SharedNamespace;
 import dev.redismaintenance.operator.simulation.world.WatchedCluster;
 import dev.redismaintenance.plan.Reason;
+import dev.redismaintenance.server.ServerException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -725,5 +726,41 @@ class OwnersChangesTest {
         namespace.finish(100);
 
         assertEquals(Optional.of("cache-2"), cache.servers.primaryOf("cache-5"));
+    }
+
+    @Test
+    void the_end_waits_for_a_silent_replica_whose_primary_has_lost_its_id_without_slots() {
+        begin(Topology.of(4, 1, 0), Flavour.VALKEY_9, Volume.EMPTY_DIR);
+        migrate("patch", "cache-0");
+        cache.servers.trouble("cache-4", ServerException.Kind.Unreachable, "no answer");
+        namespace.delete("cache-0");
+        namespace.kubernetes.change("patch", spec -> spec.setMode(Mode.Off));
+        namespace.seconds(60);
+
+        cache.servers.noTrouble("cache-4");
+        leave();
+
+        assertEquals(Optional.of("cache-0"), cache.servers.primaryOf("cache-4"));
+        assertEquals("yes", cache.servers.setting("cache-4", "cluster-allow-replica-migration"));
+    }
+
+    @Test
+    void two_replicas_that_know_only_old_addresses_are_connected_while_all_primaries_serve() {
+        begin(Topology.of(3, 1, 0), Flavour.VALKEY_9, Volume.NETWORK);
+        for (String pod : List.of("cache-3", "cache-4")) {
+            namespace.pods.scheduler().bind(pod, namespace.pods.machineOf(pod));
+            drain(namespace.pods.machineOf(pod));
+        }
+        namespace.operators.get(0).freeze(true);
+        cache.disturb();
+        for (String pod : List.of("cache-0", "cache-1", "cache-2", "cache-5")) {
+            namespace.pods.scheduler().evict(pod);
+            namespace.seconds(10);
+        }
+        namespace.operators.get(0).freeze(false);
+
+        uncordon("worker-3", "worker-4");
+
+        assertTrue(cache.servers.inSync("cache-3") && cache.servers.inSync("cache-4"));
     }
 }
