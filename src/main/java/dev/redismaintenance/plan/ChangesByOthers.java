@@ -7,7 +7,9 @@ import dev.redismaintenance.cluster.node.ServerRun;
 import dev.redismaintenance.cluster.node.ServerRun.Standing;
 import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.Member;
+import dev.redismaintenance.cluster.view.Position;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -156,13 +158,18 @@ public record ChangesByOthers(
                 .orElseGet(() -> node.role() == Role.PRIMARY && !node.voter());
     }
 
-    /** A node follows its last primary into another shard, if that primary was a spare and has gone home. */
+    /** A node follows its last primary into another shard, if that primary was the spare of any maintenance and has gone home. */
     private boolean mayHaveFollowedSpare(Member node) {
-        NodeId primary = view.primaryOf(node.id()).orElseThrow().id();
-        return recorded.placement().afterwards().containsKey(node.id())
-                || view.shardOf(primary)
-                        .anyMatch(m -> recorded.loans().stream()
-                                .anyMatch(loan -> loan.spare().equals(m.id())));
+        Map<NodeId, Position> afterwards = recorded.placement().afterwards();
+        Optional<Position> own = Optional.ofNullable(afterwards.get(node.id()));
+        return view.shardOf(view.primaryOf(node.id()).orElseThrow().id())
+                .map(Member::id)
+                .filter(id -> !id.equals(node.id()))
+                .anyMatch(id ->
+                        recorded.loans().stream().anyMatch(loan -> loan.spare().equals(id))
+                                || own.filter(later -> afterwards.containsKey(id)
+                                                || later.primary().equals(Optional.of(id)))
+                                        .isPresent());
     }
 
     private boolean mayBeEmptied() {

@@ -643,6 +643,27 @@ class OwnersChangesTest {
     }
 
     @Test
+    void a_restarted_pod_keeps_its_new_shard_although_its_snapshot_overlaps_with_another_maintenance() {
+        begin(Topology.of(List.of(2, 1, 1), 0), Flavour.VALKEY_9, Volume.NETWORK);
+        namespace.kubernetes.apply("first", "cache-0", spec -> spec.setEvictHaReplica(false));
+        namespace.within(60, "the release", () -> namespace.isReleased("first"));
+        String replica = cache.ownsSlots("cache-3") ? "cache-6" : "cache-3";
+        namespace.kubernetes.apply("patch", replica, spec -> spec.setEvictHaReplica(false));
+        namespace.within(60, "the release", () -> namespace.isReleased("patch"));
+        namespace.kubernetes.delete("first");
+        namespace.seconds(30);
+        namespace.operators.get(0).freeze(true);
+        namespace.delete(replica);
+        namespace.seconds(40);
+        owner.replicate(replica, "cache-2");
+        namespace.operators.get(0).freeze(false);
+
+        leave();
+
+        assertEquals(Optional.of("cache-2"), cache.servers.primaryOf(replica));
+    }
+
+    @Test
     void a_replica_that_the_owner_moves_in_its_own_maintenance_is_not_taken_for_one_that_has_followed_slots() {
         begin(Topology.of(4, 1, 0), Flavour.VALKEY_9, Volume.NETWORK);
         for (String pod : List.of("cache-0", "cache-5")) {
