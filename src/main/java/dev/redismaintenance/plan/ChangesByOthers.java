@@ -135,7 +135,7 @@ public record ChangesByOthers(
                 && (isSameRun(node)
                         || wasResetHard(node)
                         || !recorded.predecessors().isEmpty()
-                        || !mayHaveFollowedSpare(node));
+                        || !(mayHaveFollowedSpare(node) || wasSecondReplica()));
     }
 
     /** A scale-in gives all slots of a shard to the primaries of other shards, and its nodes follow the last slot. */
@@ -170,6 +170,14 @@ public record ChangesByOthers(
                                 || own.filter(later -> afterwards.containsKey(id)
                                                 || later.primary().equals(Optional.of(id)))
                                         .isPresent());
+    }
+
+    /** A restart resets the pin. Beside a spare, the node is then a second replica, which migrates to a primary that has none. */
+    private boolean wasSecondReplica() {
+        return recorded.loans().stream()
+                .flatMap(loan -> view.member(loan.spare()).stream())
+                .anyMatch(spare -> spare.role() == Role.REPLICA
+                        && served(spare).filter(shard()::intersects).isPresent());
     }
 
     private boolean mayBeEmptied() {

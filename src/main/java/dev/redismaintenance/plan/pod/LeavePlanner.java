@@ -533,7 +533,7 @@ public final class LeavePlanner {
             return Optional.of(Decisions.act(new Step.RemoveMark(), Reason.CleaningUp, "removing the maintenance label from pod "
                     + request.podName() + "; " + how));
         }
-        Optional<Decision> awaited = returnToService().or(this::awaitReplicas).or(this::awaitPinnedReplica);
+        Optional<Decision> awaited = returnToService().or(this::awaitReplicas).or(this::awaitReplicaOfOldId);
         if (awaited.isPresent()) {
             return awaited;
         }
@@ -562,9 +562,10 @@ public final class LeavePlanner {
                         + "skipShardsRestore: true"));
     }
 
-    /** A silent server keeps its setting, and may follow an ID that the node has lost. One that is down starts without the setting. */
-    private Optional<Decision> awaitPinnedReplica() {
-        return s.view().all().stream().filter(m -> !request.skipShardsRestore() && !s.transfers().isEmpty() && !m.reachable())
+    /** No replica of a node without slots is promoted. So one that is silent still follows the ID that the node has lost. */
+    private Optional<Decision> awaitReplicaOfOldId() {
+        boolean lostId = s.recorded().filter(r -> r.slotsMoved() && !r.predecessors().isEmpty()).isPresent();
+        return s.view().all().stream().filter(m -> lostId && !request.skipShardsRestore() && !m.reachable())
                 .filter(m -> m.pod().filter(PodFacts::running).isPresent() && !placement().wasDown(m.id()))
                 .filter(m -> Optional.ofNullable(placement().positions().get(m.id())).flatMap(Position::primary)
                         .equals(Optional.of(placement().node())))

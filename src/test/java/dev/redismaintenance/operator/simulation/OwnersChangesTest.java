@@ -784,4 +784,24 @@ class OwnersChangesTest {
 
         assertTrue(cache.servers.inSync("cache-3") && cache.servers.inSync("cache-4"));
     }
+
+    @Test
+    void a_restarted_node_that_has_migrated_because_of_its_spare_returns() {
+        begin(Topology.of(3, 1, 1), Flavour.VALKEY_9, Volume.NETWORK);
+        namespace.kubernetes.apply("patch", "cache-3", spec -> spec.setEvictHaReplica(true));
+        namespace.within(
+                60, "the loan", () -> cache.servers.primaryOf("cache-6").isPresent());
+        namespace.operators.get(0).freeze(true);
+        cache.fail("cache-4");
+        namespace.delete("cache-3");
+        namespace.seconds(40);
+        assertTrue(cache.servers.hasMigrated("cache-3"));
+        cache.servers.restart("cache-4");
+        namespace.kubernetes.change("patch", spec -> spec.setMode(Mode.Off));
+        namespace.operators.get(0).freeze(false);
+
+        leave();
+
+        assertEquals(Optional.of("cache-0"), cache.servers.primaryOf("cache-3"));
+    }
 }
