@@ -55,7 +55,8 @@ public final class MigratedReplicas {
 
     /** The others remember a failed primary without its shard. It counts for the node's shard if that had no other copy. */
     private boolean mayBeFormerPrimary(Position was) {
-        return placement.wasDown(was.id())
+        return was.role() == Role.PRIMARY
+                && placement.wasDown(was.id())
                 && placement.shardSlots(was.id()).isEmpty()
                 && recordedNodes(placement.own().slots()) == 1;
     }
