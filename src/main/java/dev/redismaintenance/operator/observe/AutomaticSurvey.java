@@ -54,7 +54,8 @@ record AutomaticSurvey(
         }
         ClusterView view = s.view();
         List<PodFacts> stopped = stopped(s, pods);
-        List<Member> unjoined = forced ? List.of() : unjoined(s, stopped);
+        List<Member> successors = unjoined(s, stopped);
+        List<Member> unjoined = forced ? List.of() : successors;
         Predicate<Member> awaitsRepair =
                 m -> (!forced && hasKnownRepair(view, m)) || (!unjoined.isEmpty() && isLost(m));
         Set<NodeId> excused = ids(
@@ -73,7 +74,7 @@ record AutomaticSurvey(
         Set<NodeId> overdue = ids(
                 view,
                 m -> replicas.contains(m.id())
-                        && absent.get(m.id()).compareTo(patience) >= 0
+                        && (absent.get(m.id()).compareTo(patience) >= 0 || (!successors.isEmpty() && isLost(m)))
                         && !excused.contains(m.id()));
         Set<NodeId> failed = self.requestedBy().isPresent() ? failedShards(view, absent) : Set.of();
         AutomaticRequest request = new AutomaticRequest(

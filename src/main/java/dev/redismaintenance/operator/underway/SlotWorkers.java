@@ -91,6 +91,7 @@ public final class SlotWorkers {
         private final Map<NodeId, Inventory> counted = new ConcurrentHashMap<>();
         private volatile Instant countedAt = Instant.MIN;
         private final Queue<Finished> finished = new ConcurrentLinkedQueue<>();
+        private final Queue<Transfer> delivered = new ConcurrentLinkedQueue<>();
         private volatile Optional<SlotsSeen.Failure> failure = Optional.empty();
         private volatile Instant failedAt = Instant.MIN;
         private volatile Duration pause = Duration.ZERO;
@@ -168,6 +169,10 @@ public final class SlotWorkers {
     /** Moves, unless something is being done for this pod already. */
     public void move(String pod, List<Transfer> transfers, Terms terms, Map<NodeId, Endpoint> endpoints, List<NodeId> primaries) {
         Desk desk = desk(pod);
+        SlotRanges slots = SlotRanges.union(transfers.stream().map(Transfer::slots));
+        if (desk.delivered.stream().anyMatch(t -> t.slots().intersects(slots))) {
+            desk.delivered.clear();
+        }
         Queue<Transfer> queue = new ConcurrentLinkedQueue<>(transfers);
         int threads = Math.min(terms.atOnce(), transfers.size());
         long bytes = transfers.stream().mapToLong(t -> Optional.ofNullable(desk.counted.get(t.from())).map(i -> i.bytes(t.slots())).orElse(0L)).sum();
@@ -224,6 +229,7 @@ public final class SlotWorkers {
         } finally {
             errand.arrived().ended(t, one.keys);
             if (!one.arrived.isEmpty()) {
+                desk.delivered.add(new Transfer(t.from(), t.to(), one.arrived));
                 desk.finished.add(new Finished(new Transfer(t.from(), t.to(), one.arrived), one.keys, one.bytes, one.dropped,
                         Duration.between(one.began, clock.instant())));
             }
@@ -370,7 +376,7 @@ public final class SlotWorkers {
         Optional<SlotsSeen.Working> working = desk.task.map(t -> new SlotsSeen.Working(t.transfers, t.bytes, t.moved.get(),
                 Duration.between(t.began, now).toMillis()));
         Optional<SlotsSeen.Failure> failure = desk.failure.filter(f -> now.isBefore(desk.failedAt.plus(desk.pause)));
-        return new SlotsSeen(working, desk.counted, failure, left);
+        return new SlotsSeen(working, desk.counted, failure, left, List.copyOf(desk.delivered));
     }
 
     /** What has come to its end since the last time, to be told once. */
