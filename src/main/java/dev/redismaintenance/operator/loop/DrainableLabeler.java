@@ -55,7 +55,9 @@ record DrainableLabeler(Kubernetes kubernetes) {
     void withdrawUnlessGranted(Reconciliation r, PodPlan plan) throws KubernetesException {
         Optional<PodFacts> released =
                 plan.situation().pod().filter(pod -> pod.leave().released() && answersFor(plan, pod));
-        if (released.isPresent() && !release(r, plan).holds(plan.situation(), plan.decision())) {
+        // a pod that has joined a cluster since its release is released again after its snapshot
+        boolean unrecorded = !plan.asked().isSaved() && PodRelease.needsSnapshot(plan.situation());
+        if (released.isPresent() && (unrecorded || !release(r, plan).holds(plan.situation(), plan.decision()))) {
             withdraw(r.namespace().name(), released.get());
         }
     }

@@ -106,7 +106,7 @@ public final class PodLocations {
                 asked,
                 returning ? returning(machine, children, locations) : Set.of(),
                 newNodes ? settings.rescheduleTimeout() : Duration.ZERO,
-                awaitsHome(worker, now));
+                returning && awaitsHome(worker, now));
     }
 
     /** Only with the webhook can the worker get its next maintenance meanwhile. A person who deletes a maintenance wants it gone. */

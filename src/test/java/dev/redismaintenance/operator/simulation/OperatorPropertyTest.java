@@ -71,7 +71,12 @@ class OperatorPropertyTest {
             920_023L, // an update waited for a pod that could not replicate, because its shard was down
             920_214L, // an update took the turn from evictions, and could not use it
             900_181L, // a pod was closed for its return and opened again each second, beside a refused drain
-            940_675L // the end of a person's maintenance and a drain waited for each other
+            940_675L, // the end of a person's maintenance and a drain waited for each other
+            940_170L, // an end without a restore waited for a pod that a scale-down had removed
+            900_318L, // a pod was released outside the cluster, and evicted without a snapshot after it had joined
+            930_451L, // the owner attached an empty node as it was borrowed, and the end detached it
+            930_011L, // slots that the owner took just after their return were moved again
+            930_858L // a worker with a deadline waited for a replica that could not return
             );
 
     private static final List<KnownFault> KNOWN_FAULTS = List.of(
