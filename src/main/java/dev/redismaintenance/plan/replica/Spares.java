@@ -87,6 +87,12 @@ final class Spares {
         return view.all().stream().filter(this::isFree).flatMap(m -> objection(m).map(why -> m.name() + " " + why).stream()).toList();
     }
 
+    /** The snapshot has each spare at its home. A spare that has left home stays until the node that it replaces is back. */
+    private boolean isAboutToBeBorrowed(Member replica) {
+        return lent.contains(replica.id()) && recorded.map(r -> r.placement().positions().get(replica.id()))
+                .filter(home -> !home.primary().equals(replica.primary())).isEmpty();
+    }
+
     private boolean fits(Member m) {
         // the owner is about to give a new node its role, and only a shard that has to leave is worth getting in the way
         return isFree(m) && (takesOver || !added.contains(m.id())) && objection(m).isEmpty();
@@ -140,7 +146,7 @@ final class Spares {
         Optional<Member> left = view.member(itsPrimary);
         boolean heir = others.stream()
                 // an heir on the same worker, or one that another maintenance moves, is enough only to avoid a migration
-                .filter(r -> takesOver || (left.filter(r::onMachineOf).isEmpty() && !lent.contains(r.id())))
+                .filter(r -> takesOver || (left.filter(r::onMachineOf).isEmpty() && !isAboutToBeBorrowed(r)))
                 .anyMatch(r -> TakeoverChecks.cannotWrite(r).isEmpty()
                         && left.filter(p -> TakeoverChecks.promotionDisabled(r, p)).isEmpty());
         int demanded = left.flatMap(Member::report).flatMap(r -> r.setting(Setting.MIN_REPLICAS_TO_WRITE)).map(Integer::parseInt).orElse(0);

@@ -596,12 +596,13 @@ class EnterPlannerTest {
     @Test
     void what_another_maintenance_has_lent_is_not_lent_again() {
         // the lent one would be the better spare: it is in another zone
-        Simulation simulation = new Simulation(Topology.of(List.of(2, 1, 1, 1, 1), 1).inZone("a", "cache-1", "cache-10").inZone("b", "cache-11"));
+        Simulation simulation = new Simulation(Topology.of(List.of(3, 1, 1, 1, 1), 1).inZone("a", "cache-1", "cache-10", "cache-11")
+                .inZone("b", "cache-12"));
         simulation.run(simulation.ask("a", "cache-5"));
-        assertEquals("cache-0", simulation.cluster().primaryOf("cache-11").orElseThrow());
+        assertEquals("cache-0", simulation.cluster().primaryOf("cache-12").orElseThrow());
         simulation.run(simulation.ask("b", "cache-6"));
-        assertEquals("cache-0", simulation.cluster().primaryOf("cache-11").orElseThrow());
-        assertEquals("cache-1", simulation.cluster().primaryOf("cache-10").orElseThrow());
+        assertEquals("cache-0", simulation.cluster().primaryOf("cache-12").orElseThrow());
+        assertEquals("cache-1", simulation.cluster().primaryOf("cache-11").orElseThrow());
     }
 
     @Test

@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.redismaintenance.cluster.SlotRanges;
 import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.memory.Topology;
+import dev.redismaintenance.operator.loop.MaintenanceLoop;
+import dev.redismaintenance.operator.simulation.world.World;
+import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.Story;
 import java.util.List;
@@ -24,5 +27,19 @@ class BorrowedReplicasTest {
 
         assertTrue(new Spares(alone, primary, Set.of(), false).best().isPresent());
         assertEquals(Optional.empty(), new Spares(second, primary, Set.of(), false).best());
+    }
+
+    @Test
+    void a_shard_lends_its_second_replica_when_a_spare_has_replaced_the_first() {
+        World world = new World(Topology.of(List.of(2, 1, 1, 1, 1), 1));
+        MaintenanceLoop operator = world.operator();
+        world.kubernetes.apply("a", "cache-5", spec -> {});
+        world.untilReady(operator, "a", Reason.InMaintenance);
+
+        world.kubernetes.apply("b", "cache-6", spec -> {});
+        world.untilReady(operator, "b", Reason.InMaintenance);
+
+        assertEquals(Optional.of("cache-0"), world.cluster.primaryOf("cache-11"));
+        assertEquals(Optional.of("cache-1"), world.cluster.primaryOf("cache-10"));
     }
 }
