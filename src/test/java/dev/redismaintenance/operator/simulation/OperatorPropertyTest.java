@@ -76,18 +76,20 @@ class OperatorPropertyTest {
             900_318L, // a pod was released outside the cluster, and evicted without a snapshot after it had joined
             930_451L, // the owner attached an empty node as it was borrowed, and the end detached it
             930_011L, // slots that the owner took just after their return were moved again
-            930_858L // a worker with a deadline waited for a replica that could not return
+            930_858L, // a worker with a deadline waited for a replica that could not return
+            920_029L, // the owner moved a replica to a shard whose own replica was away, and it was sent back
+            920_261L, // the same, to the primary that then got its slots
+            920_340L // slots moved while the replica's worker was released by a maintenance with podName
             );
 
     private static final List<KnownFault> KNOWN_FAULTS = List.of(
-
-            // the owner moves a replica to a shard whose own replica is away, which looks like a migration
-            new KnownFault(920_029, Rule.NO_NEEDLESS_BORROWING, "cache-6 is borrowed"),
-            // a maintenance with podName releases the worker of its replica, on which the oracle still counts
-            new KnownFault(920_340, Rule.NO_NEEDLESS_MIGRATION, "the slots of cache-2 move"),
-
-            // the owner moves a replica to the primary that then gets its slots, so it seems to have followed them
-            new KnownFault(920_261, Rule.OWNERS_LAYOUT_STAYS, "cache-5 is not where"));
+            // a maintenance with podName releases the worker of a primary, so its only other copy is held
+            new KnownFault(930_817, Rule.SAFE_POD_GOES, "cache-3 is held for nothing"),
+            // a new operator pod cannot log in after the Secret has changed, so it cannot tell that the pod is not
+            // needed
+            new KnownFault(940_194, Rule.SAFE_POD_GOES, "cache-6 is held for nothing"),
+            // two primaries wait for their replicas, and each replica waits for the turn of the other primary
+            new KnownFault(950_974, Rule.INVARIANTS, "these wait for each other"));
 
     private static final int SMALLEST_SAMPLE = 20;
 
