@@ -69,7 +69,7 @@ public final class DrainSurvey {
      */
     public WorkerObservation look(MaintenanceRequest drain, List<PodFacts> pods, Set<String> left, Instant now)
             throws KubernetesException {
-        Entering entering = new Entering(drain, List.of(drain), evictions, now);
+        EnteringWorker entering = new EnteringWorker(drain, List.of(drain), evictions, now);
         PendingPods.Found found =
                 pending.rehearse(entering, pods, observer.begin(entering.all(), now, answers), new LinkedHashMap<>());
         if (!left.isEmpty()) {

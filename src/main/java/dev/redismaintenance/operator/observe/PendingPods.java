@@ -70,7 +70,7 @@ public final class PendingPods {
     }
 
     /** @param waiting the pods that are known to wait for another pod of their cluster, and need not be observed */
-    Found entering(Entering e, List<String> waiting) throws KubernetesException {
+    Found entering(EnteringWorker e, List<String> waiting) throws KubernetesException {
         List<PodFacts> pods = withoutMaintenance(e).stream()
                 .filter(p -> !waiting.contains(p.name()))
                 .toList();
@@ -90,7 +90,7 @@ public final class PendingPods {
     }
 
     /** A pod that has left the worker without a maintenance, and runs nowhere, may still have its volume there. */
-    private Map<String, Trouble> lastCopies(Entering e, List<PodFacts> pods, Observer.Round round)
+    private Map<String, Trouble> lastCopies(EnteringWorker e, List<PodFacts> pods, Observer.Round round)
             throws KubernetesException {
         List<PodFacts> unscheduled = pods.stream()
                 .filter(pod -> pod.kubernetesNode().isEmpty() && !pod.volumes().isEmpty())
@@ -110,7 +110,7 @@ public final class PendingPods {
     }
 
     /** @param looks the observations that exist already */
-    Found rehearse(Entering e, List<PodFacts> pods, Observer.Round round, Map<String, Observation> looks)
+    Found rehearse(EnteringWorker e, List<PodFacts> pods, Observer.Round round, Map<String, Observation> looks)
             throws KubernetesException {
         PodClassifier.Found found = classifier.on(e.resource(), pods, round.answers());
         Map<String, Trouble> troubles = new LinkedHashMap<>(found.troubles());
@@ -153,7 +153,7 @@ public final class PendingPods {
     }
 
     /** Returns the pods of the namespace, except those that have begun, and those on the worker that have not opted in. */
-    private List<PodFacts> withoutMaintenance(Entering e) throws KubernetesException {
+    private List<PodFacts> withoutMaintenance(EnteringWorker e) throws KubernetesException {
         List<MaintenanceRequest> children =
                 e.all().stream().filter(part -> part.isPartOf(e.resource())).toList();
         List<PodFacts> pods = kubernetes
@@ -177,7 +177,7 @@ public final class PendingPods {
      * @param looks receives the observations if all workloads have answered
      */
     private Optional<Found> withoutSlowClusters(
-            Entering e, List<PodFacts> pods, ServerAnswers answers, Map<String, Observation> looks)
+            EnteringWorker e, List<PodFacts> pods, ServerAnswers answers, Map<String, Observation> looks)
             throws KubernetesException {
         List<PodFacts> here =
                 pods.stream().filter(p -> e.isHere(p) && p.canBeAsked()).toList();
@@ -217,7 +217,7 @@ public final class PendingPods {
         }
     }
 
-    private Map<String, Observation> lookAtMembers(Entering e, List<PodFacts> workload, ServerAnswers answers)
+    private Map<String, Observation> lookAtMembers(EnteringWorker e, List<PodFacts> workload, ServerAnswers answers)
             throws KubernetesException {
         Map<String, Observation> looks = new LinkedHashMap<>();
         Observer.Round round = observer.begin(e.all(), e.now(), answers);
@@ -228,11 +228,12 @@ public final class PendingPods {
         return looks;
     }
 
-    private static Observation look(Entering e, String pod, Observer.Round round) throws KubernetesException {
+    private static Observation look(EnteringWorker e, String pod, Observer.Round round) throws KubernetesException {
         return round.look(e.resource().forPod(pod), true);
     }
 
-    Found rehearse(Entering e, Map<String, Observation> looks, List<String> ignored, Map<String, Trouble> troubles)
+    Found rehearse(
+            EnteringWorker e, Map<String, Observation> looks, List<String> ignored, Map<String, Trouble> troubles)
             throws KubernetesException {
         looks.forEach((pod, look) -> look.blocked().ifPresent(trouble -> troubles.put(pod, trouble)));
         Collection<List<Observation>> byCluster = looks.values().stream()

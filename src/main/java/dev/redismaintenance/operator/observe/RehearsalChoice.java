@@ -15,7 +15,7 @@ import java.util.Optional;
 record RehearsalChoice(EvictionCandidates movers) {
 
     /** @param troubles receives why a pod that would have to move to another worker cannot */
-    WorkerRehearsal of(Entering e, List<Observation> cluster, Map<String, Trouble> troubles)
+    WorkerRehearsal of(EnteringWorker e, List<Observation> cluster, Map<String, Trouble> troubles)
             throws KubernetesException {
         List<WorkerRehearsal.Candidate> candidates = cluster.stream()
                 .map(l -> new WorkerRehearsal.Candidate(l.situation(), l.asked().toPlan(e.now())))
@@ -67,8 +67,8 @@ record RehearsalChoice(EvictionCandidates movers) {
     }
 
     /** An operator that may not check whether pods can run elsewhere moves none, if the slots can move instead. */
-    private EvictionCandidates.Choices movers(Entering e, List<WorkerRehearsal.Candidate> candidates, boolean refused)
-            throws KubernetesException {
+    private EvictionCandidates.Choices movers(
+            EnteringWorker e, List<WorkerRehearsal.Candidate> candidates, boolean refused) throws KubernetesException {
         try {
             return movers.of(
                     e.resource(),

@@ -99,7 +99,7 @@ public final class WorkerObserver {
                     ? pending.returning(resource, all, parts, now)
                     : PendingPods.Found.unobserved(List.of());
         } else {
-            coming = entering(new Entering(self, requests, evictions, now), parts, cordon.isPresent());
+            coming = entering(new EnteringWorker(self, requests, evictions, now), parts, cordon.isPresent());
         }
         ProgressRecord progress = self.progress();
         boolean closed = progress.is(Fact.CLOSED);
@@ -125,7 +125,7 @@ public final class WorkerObserver {
         return new WorkerObservation(situation, all, children, coming.looks());
     }
 
-    private PendingPods.Found entering(Entering e, List<WorkerPod> parts, boolean workerExists)
+    private PendingPods.Found entering(EnteringWorker e, List<WorkerPod> parts, boolean workerExists)
             throws KubernetesException {
         String worker = e.resource().spec().getNodeName();
         List<String> known = e.resource().progress().pending().stream()

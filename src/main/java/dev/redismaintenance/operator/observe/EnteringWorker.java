@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** One maintenance of a worker at one moment. */
-record Entering(MaintenanceRequest resource, List<MaintenanceRequest> all, EvictionPolicy evicting, Instant now) {
+record EnteringWorker(MaintenanceRequest resource, List<MaintenanceRequest> all, EvictionPolicy evicting, Instant now) {
     String namespace() {
         return resource.namespace();
     }
