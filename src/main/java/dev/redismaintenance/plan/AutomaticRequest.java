@@ -16,7 +16,7 @@ import java.util.Set;
  * @param awaited the servers that are restarting or cannot replicate, and may soon be a replica in sync
  * @param overdue those that were awaited for long enough
  * @param failedShards the primaries that stay down without a successor, while a majority can still vote
- * @param moving the replicas of the pod that share its worker, and that the drain is about to move to another one
+ * @param moving the replicas of the pod's shard that share their primary's worker, and that the drain is about to move to another one
  * @param unjoined the empty servers that run outside the cluster, while it misses a copy of the pod's shard
  * @param copy whether the pod's eviction needs and justifies a copy
  */

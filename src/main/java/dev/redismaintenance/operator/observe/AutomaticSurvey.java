@@ -84,7 +84,7 @@ record AutomaticSurvey(
                 replicas.stream().filter(id -> !overdue.contains(id)).collect(Collectors.toSet()),
                 overdue,
                 failed,
-                moving(s, overdue),
+                hasToMoveFirst(s) ? Set.of(s.node().orElseThrow()) : moving(s, overdue),
                 unjoined,
                 new CopyNeedSurvey(kubernetes, self).of(s, forced));
         Permissions rights = s.rights();
@@ -124,6 +124,21 @@ record AutomaticSurvey(
             }
         }
         return moving;
+    }
+
+    /** Returns whether the pod is a stalled replica that can take over only after it has left the worker of its primary. */
+    private boolean hasToMoveFirst(Situation s) throws KubernetesException {
+        Optional<Member> replica = s.target()
+                .filter(node -> !node.voter() && self.stage().stalled() && self.scope() == Scope.PART)
+                .filter(node -> s.view()
+                        .primaryOf(node.id())
+                        .filter(primary -> primary.voter()
+                                && node.onMachineOf(primary)
+                                && !ShardCopies.worksElsewhere(s.view(), primary))
+                        .isPresent());
+        return replica.isPresent()
+                && EvictionCandidates.canRunElsewhere(
+                        kubernetes, self.namespace(), replica.get().name());
     }
 
     /** A pod that was evicted can start on the same worker again while the drain pauses. The next attempt asks for it. */

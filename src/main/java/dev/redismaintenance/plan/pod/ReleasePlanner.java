@@ -90,9 +90,17 @@ public final class ReleasePlanner {
                 : Release.Cause.UNNEEDED;
     }
 
-    /** A drain that a primary holds up gains nothing from a replica's eviction, and a local volume would keep that copy down meanwhile. */
+    /**
+     * A drain that a primary holds up gains nothing from a replica's eviction, and a local volume would keep that copy down meanwhile. The
+     * exception is a replica that its primary waits for.
+     */
     private static boolean staysForPrimary(Situation s, ReleaseRequest request) {
+        boolean awaited = s.automatic()
+                .filter(automatic ->
+                        s.node().filter(automatic.moving()::contains).isPresent())
+                .isPresent();
         return request.is(LeaveRequest.Kind.Drain)
+                && !awaited
                 && s.pod().flatMap(PodFacts::kubernetesNode).stream()
                         .flatMap(worker -> s.view().onMachine(worker).stream())
                         .flatMap(id -> s.view().member(id).stream())

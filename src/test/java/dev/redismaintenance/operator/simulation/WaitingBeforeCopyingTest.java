@@ -241,6 +241,21 @@ class WaitingBeforeCopyingTest {
     }
 
     @Test
+    void a_replica_moves_first_if_its_shard_loses_the_copy_on_another_worker_during_the_drain() {
+        create(Topology.of(List.of(2, 1, 1), 0).onMachine("worker-0", "cache-3"), false);
+        namespace.start(activities.drain("worker-0"));
+        namespace.within(
+                10,
+                "the maintenance of the replica",
+                () -> namespace.kubernetes.get("worker-0-cache-3").isPresent());
+
+        new Owner(cache).delNode("cache-6");
+
+        awaitEmpty("worker-0", LONG);
+        assertFalse(cache.slotsMoved());
+    }
+
+    @Test
     void no_replica_is_borrowed_whose_shard_would_be_left_on_one_worker() {
         create(Topology.of(List.of(2, 1, 1), 0).onMachine("worker-0", "cache-3"), true);
 
