@@ -203,13 +203,21 @@ final class PeerReader {
         // an update may wait for a pod that cannot be restored, which must not hold up evictions as well
         boolean queuedUpdate = m.isUpdate() && !self.isUpdate() && stage == Stage.QUEUED && !records.hasBegun(m);
         // a primary may be waiting for this very replica to leave their worker, or to return to service
-        boolean awaitsOwnPod =
-                ((sibling && self.automatic()) || !self.wants()) && stage == Stage.COPYING && isPrimaryOfOwnPod(m);
-        return isOfOwnPod(m) || queuedUpdate || awaitsOwnPod || (stage.settled() && !aboutToReturn);
+        boolean awaitsReplica =
+                stage == Stage.COPYING && awaitedReplicas(sibling).anyMatch(replica -> isPrimaryOf(replica, m));
+        return isOfOwnPod(m) || queuedUpdate || awaitsReplica || (stage.settled() && !aboutToReturn);
     }
 
-    private boolean isPrimaryOfOwnPod(MaintenanceRequest m) {
-        return view.ofPod(self.pod())
+    /** Every pod that returns counts for the others. Otherwise two returns could each wait for the primary of the other. */
+    private Stream<MaintenanceRequest> awaitedReplicas(boolean sibling) {
+        if (!self.wants()) {
+            return Stream.concat(Stream.of(self), all.stream().filter(m -> !m.isOfWorker() && m.returns()));
+        }
+        return Stream.of(self).filter(own -> sibling && own.automatic());
+    }
+
+    private boolean isPrimaryOf(MaintenanceRequest replica, MaintenanceRequest m) {
+        return view.ofPod(replica.pod())
                 .flatMap(Member::primary)
                 .filter(id -> node(m).equals(Optional.of(id)))
                 .isPresent();

@@ -241,9 +241,9 @@ public final class PodRecords {
         return m.wants() && servesElsewhere(m);
     }
 
-    /** Returns whether the pod has the label, or the request has a snapshot. */
+    /** Returns whether the request has a snapshot, or the pod has the label and no snapshot of another request. */
     boolean hasBegun(MaintenanceRequest m) {
-        return pod(m).flatMap(PodFacts::mark).isPresent() || of(m).isPresent();
+        return of(m).isPresent() || (pod(m).flatMap(PodFacts::mark).isPresent() && !awaitsAdmission(m));
     }
 
     boolean movedSlots(MaintenanceRequest m) {
