@@ -103,7 +103,7 @@ public final class PendingPods {
                     && DeletionCost.mayHaveLastCopy(s)
                     && kubernetes.hasVolumeOn(
                             e.namespace(), pod, e.resource().spec().getNodeName())) {
-                troubles.put(pod.name(), ReadyCheck.lastCopy(pod.name()));
+                troubles.put(pod.name(), ReadyCheck.lastCopy(s, pod.name()));
             }
         }
         return troubles;

@@ -14,6 +14,7 @@ import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.Trouble;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** What a cluster loses if a pod stops now, without a handover. A cost is low only if servers or the container's state show that. */
 public enum DeletionCost {
@@ -84,10 +85,13 @@ public enum DeletionCost {
 
     /** Returns whether a shard that the pod may have data of has no other server that answers and stays. */
     public static boolean mayHaveLastCopy(Situation s) {
-        return s.view().blind()
-                || possibleShards(s).stream()
-                        .anyMatch(
-                                primary -> s.view().shardOf(primary.id()).noneMatch(m -> m.reachable() && stays(s, m)));
+        return s.view().blind() || shardsWithoutCopy(s).findAny().isPresent();
+    }
+
+    /** Returns the primaries of those shards. */
+    static Stream<Member> shardsWithoutCopy(Situation s) {
+        return possibleShards(s).stream()
+                .filter(primary -> s.view().shardOf(primary.id()).noneMatch(m -> m.reachable() && stays(s, m)));
     }
 
     /** Returns a primary that the pod's return may end. One that still accepts writes counts only if this pod is its copy. */

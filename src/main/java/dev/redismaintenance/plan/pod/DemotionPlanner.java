@@ -94,12 +94,15 @@ final class DemotionPlanner {
             case SLOTS -> slotsOut().admit(outages.admission(request.scope())).map(this::explainRefusal);
             case AWAIT_REPLICA, NONE -> {
                 List<Verdict> verdicts = Decisions.ask(s, s.view(), outages.steps(), outages.touched());
+                Decision own = way == Way.AWAIT_REPLICA
+                        ? await()
+                        : new Decision.Refuse(Reason.NoEligibleReplica, noCandidateMessage(), verdicts);
+                // no other maintenance joins that replica, so a wait for the turn would only hide what a person has to
+                // do
                 yield Decisions.blocked(Moment.NO_ELIGIBLE_REPLICA, verdicts, Reason.GateRefused)
-                        .or(() -> Optional.of(
-                                way == Way.AWAIT_REPLICA
-                                        ? await()
-                                        : new Decision.Refuse(
-                                                Reason.NoEligibleReplica, noCandidateMessage(), verdicts)));
+                        .filter(gate ->
+                                gate.reason() != Reason.WaitingForTurn || own.reason() != Reason.ReplicaNotJoined)
+                        .or(() -> Optional.of(own));
             }
         };
     }

@@ -130,13 +130,17 @@ public final class DownMember {
                 && (s.target().filter(Member::reachable).isEmpty() || returnedAsFormerPrimary(s));
     }
 
-    /** A pod that has started empty before will do so again, and only the snapshot tells where it belongs. */
+    /**
+     * A pod that is starting may start empty, and only the snapshot tells where it belongs. A pod on a dead worker terminates for ever,
+     * so a terminating pod counts only if it has started empty before.
+     */
     private static boolean isRestarting(Situation s) {
-        return !s.recorded().orElseThrow().predecessors().isEmpty()
-                && s.pod()
-                        .filter(pod -> pod.terminating()
-                                || (!pod.running() && pod.reach().standstill().isEmpty()))
-                        .isPresent();
+        boolean startedEmpty = !s.recorded().orElseThrow().predecessors().isEmpty();
+        return s.pod()
+                .filter(pod -> pod.terminating()
+                        ? startedEmpty
+                        : !pod.running() && pod.reach().standstill().isEmpty())
+                .isPresent();
     }
 
     private static boolean returnedAsFormerPrimary(Situation s) {

@@ -28,7 +28,7 @@ public final class ReadyCheck {
 
         if (request.scope() == Scope.PART && hasLastCopyOnOldWorker(s)) {
             return new Decision.Refuse(
-                    Reason.LastCopy, lastCopy(request.podName()).message(), decided.gates());
+                    Reason.LastCopy, lastCopy(s, request.podName()).message(), decided.gates());
         }
         boolean saysSo = decided.reason() == Reason.InMaintenance
                 || (decided.reason() == Reason.WaitingForRelease && request.scope() == Scope.MOVE);
@@ -42,12 +42,21 @@ public final class ReadyCheck {
     }
 
     /** Returns why the worker of a pod that runs nowhere has to stay. */
-    public static Trouble lastCopy(String pod) {
+    public static Trouble lastCopy(Situation s, String pod) {
+        String repair = DeletionCost.shardsWithoutCopy(s)
+                .flatMap(primary -> s.view().shardOf(primary.id()))
+                .filter(member -> !member.reachable())
+                .flatMap(member -> member.pod().stream())
+                .filter(down -> !down.name().equals(pod))
+                .findFirst()
+                .map(down -> "pod " + down.name() + ". This shows why it is down: kubectl describe pod " + down.name()
+                        + " -n " + down.reach().container().namespace())
+                .orElse("another server of the shard");
         return new Trouble(
                 Reason.LastCopy,
                 "pod " + pod
-                        + " runs nowhere, and no other server of its shard answers. Its volume may hold the last copy, so keep it "
-                        + "and its worker. Bring back another server of the shard, or let this pod start again");
+                        + " runs nowhere, and may belong to a shard of which no other server answers. Its volume may hold the last "
+                        + "copy, so keep it and its worker. Let this pod start again, or bring back " + repair);
     }
 
     private static boolean hasLastCopyOnOldWorker(Situation s) {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.redismaintenance.api.ConditionType;
 import dev.redismaintenance.operator.drains.Disruption;
 import dev.redismaintenance.operator.drains.Workload;
 import dev.redismaintenance.operator.simulation.world.Activities;
@@ -11,9 +12,11 @@ import dev.redismaintenance.operator.simulation.world.Activity;
 import dev.redismaintenance.operator.simulation.world.Disturbances;
 import dev.redismaintenance.operator.simulation.world.SharedNamespace;
 import dev.redismaintenance.operator.simulation.world.WatchedCluster;
+import dev.redismaintenance.operator.simulation.world.Workloads;
 import dev.redismaintenance.server.ServerException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -278,6 +281,39 @@ class ReleaseTest {
         cache.fail("cache-0");
         namespace.seconds(2);
         assertEquals(expected, ready("patch"));
+    }
+
+    @Test
+    void a_worker_that_stays_for_the_volume_of_a_pending_pod_names_the_server_to_bring_back() {
+        new Workloads(namespace).add(cache, Workloads.Template.PLAIN);
+        namespace.pods.scheduler().bind("cache-3", "worker-3");
+        namespace.pods.cordon("worker-3");
+        namespace.delete("cache-3");
+        cache.fail("cache-0");
+        namespace.seconds(20);
+        namespace.kubernetes.apply("patch", null, spec -> spec.setNodeName("worker-3"));
+        namespace.seconds(5);
+
+        String message =
+                namespace.condition("patch", ConditionType.Ready).orElseThrow().getMessage();
+        assertTrue(message.endsWith("kubectl describe pod cache-0 -n cache"), message);
+    }
+
+    @Test
+    void the_maintenance_of_a_crashed_replica_does_not_end_before_its_successor_has_started_and_joined() {
+        namespace.pods.withoutVolume("cache-3");
+        cache.fail("cache-3");
+        namespace.seconds(20);
+        namespace.kubernetes.apply("repair", "cache-3", spec -> {});
+        namespace.within(10, "the release", () -> namespace.isReleased("repair"));
+        namespace.pods.scheduler().startsIn("cache-3", 20);
+        namespace.delete("cache-3");
+        namespace.seconds(5);
+
+        namespace.kubernetes.delete("repair");
+        namespace.finish(120);
+
+        assertEquals(Optional.of("cache-0"), cache.servers.primaryOf("cache-3"));
     }
 
     @Test

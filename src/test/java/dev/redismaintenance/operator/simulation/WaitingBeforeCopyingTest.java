@@ -406,6 +406,21 @@ class WaitingBeforeCopyingTest {
     }
 
     @Test
+    void the_hold_names_an_empty_pod_outside_the_cluster_also_while_another_worker_has_the_turn() {
+        create(SAMPLE, false);
+        namespace.pods.withoutVolume("cache-3");
+        namespace.delete("cache-3");
+        namespace.seconds(30);
+        namespace.pods.scheduler().startsIn("cache-4", LONG);
+        namespace.start(activities.evict(List.of("cache-4"), Activities.RETRY));
+        namespace.within(30, "the eviction", () -> namespace.wasEvicted("cache-4"));
+
+        namespace.start(activities.evict(List.of("cache-0"), Activities.RETRY));
+
+        assertSays(refusalAfter(11, "cache-0"), "pod cache-3 runs empty");
+    }
+
+    @Test
     void the_empty_pod_of_a_scale_up_is_not_taken_for_a_replica_that_crashes() {
         create(APART, false);
         new Workloads(namespace).add(cache, Template.PLAIN).scaleUp("worker-1");
