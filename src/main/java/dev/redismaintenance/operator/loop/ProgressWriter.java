@@ -35,7 +35,14 @@ record ProgressWriter(Kubernetes kubernetes) {
         ProgressRecord before = asked.progress();
         boolean ordinary =
                 before.is(Fact.SERVES) && next.is(Fact.SERVES) && next.stage() == Stage.ENTERING && asked.isAnswered();
-        return (next.stage() != asked.stage() && !(ordinary && before.stage() == Stage.RELEASED))
+        // if the owner is deleted later, only the record tells this deletion from that of the garbage collector
+        // (CascadingDeletion)
+        boolean beginsToReturn = asked.isDeleted()
+                && asked.owner().isPresent()
+                && asked.spec().getMode().enters()
+                && !before.stage().returns();
+        return beginsToReturn
+                || (next.stage() != asked.stage() && !(ordinary && before.stage() == Stage.RELEASED))
                 || (asked.wants()
                         && Stream.of(Fact.LEFT, Fact.SERVES).anyMatch(fact -> before.is(fact) != next.is(fact)));
     }

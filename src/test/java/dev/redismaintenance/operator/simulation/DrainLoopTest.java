@@ -38,7 +38,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** The loop of a patch day: drain a worker, wait, uncordon it, and drain the next one at once. */
 class DrainLoopTest {
     private static final Seeds SEEDS =
-            Seeds.from(20261231L, 100, 20261234L, 20261249L, 20261251L, 20261287L, 20261292L, 20261322L);
+            Seeds.from(20261231L, 100, 20261234L, 20261240L, 20261249L, 20261251L, 20261287L, 20261292L, 20261322L);
     private static final Seeds SLOW_PODS = Seeds.from(
             20270101L, 60, 20270121L, 20270128L, 20270155L, 20270191L, 20270219L, 20270270L, 20270381L, 338607662L);
     /** A primary waits for five seconds before it sends a copy (repl-diskless-sync-delay). */
