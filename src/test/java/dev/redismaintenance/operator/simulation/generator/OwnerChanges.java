@@ -58,7 +58,9 @@ final class OwnerChanges {
     private Activity addShard() {
         run.start(scaleUp(this::addNode));
         return whenSound(
-                () -> cluster.shardOf.containsValue(TrueCluster.SPARE) && emptyPrimariesAreSpares(),
+                () -> cluster.shardOf.containsValue(TrueCluster.SPARE)
+                        && emptyPrimariesAreSpares()
+                        && noSpareTerminates(),
                 Activity.once(this::rebalance));
     }
 
@@ -102,6 +104,11 @@ final class OwnerChanges {
     private boolean emptyPrimariesAreSpares() {
         return cluster.shardOf.keySet().stream()
                 .allMatch(pod -> cluster.primaryFor(pod).isPresent() || cluster.shardOf.get(pod) == TrueCluster.SPARE);
+    }
+
+    /** Slots that go to a terminating pod are lost with or without the operator. Only the timing of the two runs would differ. */
+    private boolean noSpareTerminates() {
+        return cluster.members(TrueCluster.SPARE).stream().noneMatch(run.namespace.pods::isTerminating);
     }
 
     private void rebalance() {
