@@ -174,10 +174,12 @@ public record ChangesByOthers(
 
     /** A restart resets the pin. Beside a spare, the node is then a second replica, which migrates to a primary that has none. */
     private boolean wasSecondReplica() {
-        return recorded.loans().stream()
-                .flatMap(loan -> view.member(loan.spare()).stream())
-                .anyMatch(spare -> spare.role() == Role.REPLICA
-                        && served(spare).filter(shard()::intersects).isPresent());
+        // a node that was never seen in place was not released, so it has not restarted
+        return !runs.isEmpty()
+                && recorded.loans().stream()
+                        .flatMap(loan -> view.member(loan.spare()).stream())
+                        .anyMatch(spare -> spare.role() == Role.REPLICA
+                                && served(spare).filter(shard()::intersects).isPresent());
     }
 
     private boolean mayBeEmptied() {

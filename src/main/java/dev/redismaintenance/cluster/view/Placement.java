@@ -177,7 +177,8 @@ public record Placement(NodeId node, String podName, String activation, String t
         newestFirst.forEach(o -> home.replaceAll((id, p) -> id.equals(node) ? p
                 : p.onMachineOf(Optional.ofNullable(o.afterwards.getOrDefault(id, o.positions.get(id))))));
         Map<NodeId, Position> changed = sparesHome(home, lentByOthers, others);
-        changed.values().removeAll(positions.values());
+        // the positions show a spare at home, so only this entry tells that the node may follow it there
+        changed.values().removeIf(later -> !lentByOthers.contains(later.id()) && later.equals(positions.get(later.id())));
         return with(positions, changed);
     }
 

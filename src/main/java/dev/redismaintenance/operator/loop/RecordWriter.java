@@ -51,6 +51,8 @@ record RecordWriter(Kubernetes kubernetes, String namespace) {
                 .without(seen.others())
                 .withGuestsHome(seen.guests())
                 .withSparesHome(s.lent(), seen.others())
+                // a spare may have got its ID after the snapshot of its borrower
+                .withLoans(seen.loans())
                 .beside(seen.going(), s.lent(), seen.others());
     }
 

@@ -4,6 +4,7 @@ import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.node.Copies;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.slots.Transfer;
+import dev.redismaintenance.cluster.view.Loan;
 import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.cluster.view.Placement;
 import dev.redismaintenance.gate.Room;
@@ -30,6 +31,7 @@ import java.util.stream.Collectors;
  * @param endpoints the address of each node that has a pod
  * @param others    the placements in the snapshots of other pods, including leftover snapshots
  * @param going     those of {@code others} whose maintenances are in progress
+ * @param loans     the spares that those maintenances borrow
  * @param guests    the slots that those maintenances move away, with their source
  * @param live      the snapshot of the pod, even if this request has not been admitted to it
  * @param wanted    the snapshot that {@code takeSnapshot} requests
@@ -44,6 +46,7 @@ public record Observation(
         Map<NodeId, Endpoint> endpoints,
         List<Placement> others,
         List<Placement> going,
+        List<Loan> loans,
         List<Transfer> guests,
         Optional<LiveSnapshot> live,
         Optional<WantedSnapshot> wanted,
@@ -59,7 +62,7 @@ public record Observation(
 
     Observation with(Situation other) {
         return new Observation(
-                asked, other, pods, endpoints, others, going, guests, live, wanted, copies, blocked, cluster);
+                asked, other, pods, endpoints, others, going, loans, guests, live, wanted, copies, blocked, cluster);
     }
 
     /** Returns the servers that have no room for an atomic migration. */

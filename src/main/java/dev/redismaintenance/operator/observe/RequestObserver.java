@@ -164,6 +164,7 @@ final class RequestObserver {
                         .filter(p -> !p.podName().equals(self.pod()))
                         .toList(),
                 going,
+                others.stream().flatMap(s -> s.loans().stream()).toList(),
                 guests(view, others),
                 records.ofPod(self.pod()),
                 sources.requested().look(self, all),

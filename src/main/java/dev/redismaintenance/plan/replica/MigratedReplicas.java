@@ -82,8 +82,11 @@ public final class MigratedReplicas {
         // A former primary may also have returned to its own shard, which then needs it.
         boolean needed = mayBeFormerPrimary(was)
                 && s.view().replicasOf(currentPrimary.get().id()).size() < 2;
-        if (needed || (hadReplicas && own.isEmpty())) {
+        if (needed) {
             return Optional.empty();
+        }
+        if (hadReplicas && own.isEmpty()) {
+            return returnDisplaced(currentPrimary.get(), currentShard);
         }
         String what = replica.get().name() + " has moved from the shard of "
                 + originalPrimary.get().name() + " to that of "
@@ -106,6 +109,25 @@ public final class MigratedReplicas {
         return back instanceof Decision.Refuse
                 ? Optional.empty()
                 : new SettingsBack(s, recorded).unpin(was.id()).or(() -> Optional.of(back));
+    }
+
+    /** The follower gave this shard a second replica, so the servers could move the shard's own replica to a primary without one. */
+    private Optional<Decision> returnDisplaced(Member primary, SlotRanges itsShard) {
+        return s.view().all().stream()
+                .filter(m -> m.reachable()
+                        && m.role() == Role.REPLICA
+                        && belonged(m.id(), itsShard)
+                        && !s.lent().contains(m.id()))
+                .findFirst()
+                .map(m -> Decisions.replicate(
+                        s,
+                        m.id(),
+                        primary.id(),
+                        s.awayWithoutTarget(),
+                        Set.of(m.id()),
+                        Reason.RestoringShards,
+                        m.name() + " has migrated from the shard of " + primary.name() + " and returns"))
+                .filter(back -> !(back instanceof Decision.Refuse));
     }
 
     private boolean followedSlots(Position was, Member currentPrimary) {

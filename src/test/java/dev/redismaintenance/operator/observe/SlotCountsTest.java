@@ -75,6 +75,7 @@ class SlotCountsTest {
                         List.of(),
                         List.of(),
                         List.of(),
+                        List.of(),
                         Optional.empty(),
                         Optional.empty(),
                         Copies.NONE,

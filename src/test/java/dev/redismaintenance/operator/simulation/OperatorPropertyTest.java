@@ -79,7 +79,13 @@ class OperatorPropertyTest {
             930_858L, // a worker with a deadline waited for a replica that could not return
             920_029L, // the owner moved a replica to a shard whose own replica was away, and it was sent back
             920_261L, // the same, to the primary that then got its slots
-            920_340L // slots moved while the replica's worker was released by a maintenance with podName
+            920_340L, // slots moved while the replica's worker was released by a maintenance with podName
+            950_974L, // two primaries waited for their replicas, and each replica waited for the turn of the other
+            // primary
+            960_644L, // a request counted as begun because of the label of another request, so two waited for each
+            // other
+            960_241L // a borrowed node had a new ID, and its second maintenance recorded it in the shard of the
+            // borrower
             );
 
     private static final List<KnownFault> KNOWN_FAULTS = List.of(
@@ -87,9 +93,7 @@ class OperatorPropertyTest {
             new KnownFault(930_817, Rule.SAFE_POD_GOES, "cache-3 is held for nothing"),
             // a new operator pod cannot log in after the Secret has changed, so it cannot tell that the pod is not
             // needed
-            new KnownFault(940_194, Rule.SAFE_POD_GOES, "cache-6 is held for nothing"),
-            // two primaries wait for their replicas, and each replica waits for the turn of the other primary
-            new KnownFault(950_974, Rule.INVARIANTS, "these wait for each other"));
+            new KnownFault(940_194, Rule.SAFE_POD_GOES, "cache-6 is held for nothing"));
 
     private static final int SMALLEST_SAMPLE = 20;
 

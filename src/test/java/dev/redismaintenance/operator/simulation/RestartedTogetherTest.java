@@ -115,6 +115,7 @@ class RestartedTogetherTest {
                 .forPod("cache-1");
         Observation seen = new Observation(asked, situation, Map.of(), Map.of(meant, new Endpoint(ip, 6379, ConnectionSettings.PLAIN),
                 world.cluster.id("cache-0"), new Endpoint(world.cluster.ip("cache-0"), 6379, ConnectionSettings.PLAIN)), List.of(),
+                List.of(),
                         List.of(), List.of(), Optional.empty(),
                 Optional.empty(), Copies.NONE,
                 Optional.empty(), world.operator().memory().of(InMemoryKubernetes.NAMESPACE).clusters().unknown());
