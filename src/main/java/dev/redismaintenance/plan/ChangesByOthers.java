@@ -150,7 +150,8 @@ public record ChangesByOthers(
     }
 
     private boolean isInPlace(Member node) {
-        if (!isRecorded(node) || node.isolated() || !view.agreed() || concern(node)) {
+        // a node on old files knows the others, but is in place only when they know it too
+        if (!isRecorded(node) || node.isolated() || isForgotten(view, node) || !view.agreed() || concern(node)) {
             return false;
         }
         return served(node)

@@ -146,7 +146,9 @@ public final class Membership {
      */
     private static List<Member> recordedOthers(Situation s, Member member) {
         Set<NodeId> recorded = s.recorded().map(r -> r.placement().positions().keySet()).orElse(Set.of());
-        if (s.view().agreed() || !recorded.contains(member.id()) || member.pod().filter(PodFacts::terminating).isPresent()) {
+        // nodes on old files that know each other do not disagree with the others
+        boolean known = s.view().agreed() && !ChangesByOthers.isForgotten(s.view(), member);
+        if (known || !recorded.contains(member.id()) || member.pod().filter(PodFacts::terminating).isPresent()) {
             return List.of();
         }
         return s.view().all().stream().filter(m -> !m.id().equals(member.id()) && recorded.contains(m.id()))

@@ -156,7 +156,9 @@ public final class Succession {
         if (s.view().member(id).filter(Member::reachable).isPresent()) {
             return Optional.of(s.view().nameOf(id) + " answers with the ID " + id.brief());
         }
-        return others().stream().flatMap(m -> m.row(id).flatMap(row -> alive(m, row)).stream()).findFirst();
+        // a node on old files reports what was true when it last ran on that worker
+        return others().stream().filter(m -> m.voter() || !ChangesByOthers.isForgotten(s.view(), m))
+                .flatMap(m -> m.row(id).flatMap(row -> alive(m, row)).stream()).findFirst();
     }
 
     private Optional<String> alive(Member witness, NodeRow row) {

@@ -84,6 +84,8 @@ class OperatorPropertyTest {
             // primary
             960_644L, // a request counted as begun because of the label of another request, so two waited for each
             // other
+            950_938L, // two pods on old files knew each other, so nobody introduced them to the cluster
+            960_652L, // the old files of one pod named the lost ID of another pod as an owner of slots
             960_241L // a borrowed node had a new ID, and its second maintenance recorded it in the shard of the
             // borrower
             );
