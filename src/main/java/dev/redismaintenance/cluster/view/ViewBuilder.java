@@ -83,11 +83,18 @@ public final class ViewBuilder {
                 // a node that most have forgotten knows its role better than a server that has missed the FORGET
                 .or(() -> probeOf(id).flatMap(Probe::report).map(NodeReport::own))
                 .or(() -> views.stream().flatMap(v -> v.row(id).stream()).findFirst())
+                .map(row -> withKnownPrimary(row, views))
                 .ifPresent(row -> members.put(id, member(row, failing)))));
         probes.forEach(p -> p.report().filter(NodeReport::alone)
                 .ifPresent(r -> members.put(r.id(), member(r.own(), failing))));
 
         return new ClusterView(members, shared.disagreements(), openSlots(views));
+    }
+
+    /** A server that has heard of a dead replica only by gossip knows no primary of it (clusterProcessGossipSection). */
+    private static NodeRow withKnownPrimary(NodeRow row, List<NodeReport> views) {
+        return row.role() == Role.PRIMARY || row.primary().isPresent() ? row
+                : views.stream().flatMap(v -> v.row(row.id()).stream()).filter(r -> r.primary().isPresent()).findFirst().orElse(row);
     }
 
     /** Returns whether the server reaches no other primary, while one that has the majority reports it as failed. */

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.Role;
+import dev.redismaintenance.cluster.node.NodeReport;
+import dev.redismaintenance.cluster.node.NodeRow;
 import dev.redismaintenance.cluster.node.Setting;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.memory.Flavour;
@@ -87,6 +89,27 @@ class ViewBuilderTest {
         simulation.cluster().tick(8);
         assertTrue(simulation.view().member(simulation.cluster().id("cache-6")).orElseThrow().failing());
         assertTrue(simulation.view().agreed());
+    }
+
+    @Test
+    void a_dead_replica_keeps_its_primary_whichever_server_has_heard_of_it_only_by_gossip() {
+        Simulation simulation = settled();
+        NodeId dead = simulation.cluster().id("cache-3");
+        simulation.cluster().kill("cache-3");
+        simulation.cluster().tick(8);
+        List<Member> running = simulation.view().all().stream().filter(Member::reachable).toList();
+
+        for (Member newcomer : running) {
+            List<Probe> probes = running.stream().map(m -> Probe.answered(m.pod().orElseThrow(),
+                    m == newcomer ? withoutPrimaryOf(dead, m.report().orElseThrow()) : m.report().orElseThrow())).toList();
+
+            assertEquals(Optional.of("cache-0"), ViewBuilder.build(probes, Map.of()).primaryOf(dead).map(Member::name), newcomer.name());
+        }
+    }
+
+    private static NodeReport withoutPrimaryOf(NodeId id, NodeReport report) {
+        return report.with(report.replication(), report.rows().stream().map(r -> !r.id().equals(id) ? r
+                : new NodeRow(id, r.address(), r.flags(), Optional.empty(), 0, false, r.slots(), r.openSlots(), r.busPort(), "")).toList());
     }
 
     @Test
