@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Measures what the drain of ten of 30 pods costs the operator and the API server, with its return. */
+/** Measures what the drain of ten of 30 pods, or a loop of drains, costs the operator and the API server, with the return. */
 record CostScenario(KubernetesClient client, Options options, Installation installation) {
     private static final int MOST_LISTS = 50;
     private static final int MOST_WRITES = 140;
@@ -16,22 +16,23 @@ record CostScenario(KubernetesClient client, Options options, Installation insta
     private static final Duration DRAIN_TIMEOUT = Duration.ofMinutes(10);
     private static final String LIMIT = "resources: { limits: { cpu: 200m } }\n";
     private static final String HEAD = """
-            | version | CPU limit | drain | return | CPU time | lists | writes | failed calls of the webhook | lost writes |
-            | --- | --- | --- | --- | --- | --- | --- | --- | --- |
+            | events | version | CPU limit | drain | return | CPU time | lists | writes | failed calls of the webhook | lost writes |
+            | --- | --- | --- | --- | --- | --- | --- | --- | --- | --- |
             """;
 
-    record Result(CostCase costCase, ScaleResult.Measured drain, OperatorCost cost) {
+    record Result(CostCase costCase, Duration drain, Duration back, long lost, boolean restored, OperatorCost cost) {
         String line() {
             return Table.cells(
+                    costCase.loop() ? "five drains" : "ten of 30 pods",
                     costCase.earlier() ? "earlier" : "present",
                     costCase.limited() ? "200m" : "none",
-                    Table.text(drain.took()),
-                    Table.text(drain.back().orElseThrow()),
+                    Table.text(drain),
+                    Table.text(back),
                     Table.text(cost.cpu()),
                     cost.lists(),
                     cost.writes(),
                     cost.failedCalls(),
-                    drain.client().lost());
+                    lost);
         }
     }
 
@@ -44,6 +45,25 @@ record CostScenario(KubernetesClient client, Options options, Installation insta
         } else {
             installation.use(values);
         }
+        Result result = costCase.loop() ? loop(costCase) : largeDrain(costCase, workers);
+        Cli.say("# %s", result.line());
+        return result;
+    }
+
+    /** With local volumes, every pod returns to its worker, so both versions do the same work. */
+    private Result loop(CostCase costCase) {
+        OperatorCost before = OperatorCost.now(client);
+        LoopResult loop = new LoopScenario(client, options, LoopCase.LOCAL_0).run();
+        return new Result(
+                costCase,
+                loop.drains().stream().reduce(Duration.ZERO, Duration::plus),
+                loop.rest(),
+                loop.client().lost() + loop.lostKeys(),
+                loop.samePlaces(),
+                OperatorCost.now(client).since(before));
+    }
+
+    private Result largeDrain(CostCase costCase, List<String> workers) {
         ScaleServers servers = new ScaleServers(client, ScaleLayout.LARGE, workers);
         try {
             ScaleServers.State formed = servers.create(options.storageClass());
@@ -56,9 +76,13 @@ record CostScenario(KubernetesClient client, Options options, Installation insta
             OperatorCost before = OperatorCost.now(client);
             ScaleResult.Measured drain =
                     new ScaleMeasurement(options, servers, ScaleTrial.LARGE_DRAIN, DRAIN_TIMEOUT).run(formed, workers);
-            Result result = new Result(costCase, drain, OperatorCost.now(client).since(before));
-            Cli.say("# %s", result.line());
-            return result;
+            return new Result(
+                    costCase,
+                    drain.took(),
+                    drain.back().orElseThrow(),
+                    drain.client().lost(),
+                    drain.restored(),
+                    OperatorCost.now(client).since(before));
         } finally {
             if (!options.keep()) {
                 new SampleCluster(client, Set.of(), workers).delete();
@@ -82,16 +106,15 @@ record CostScenario(KubernetesClient client, Options options, Installation insta
         for (Result result :
                 results.stream().filter(one -> !one.costCase().earlier()).toList()) {
             OperatorCost cost = result.cost();
-            if (cost.failedCalls() + result.drain().client().lost() > 0
-                    || !result.drain().restored()) {
+            if (cost.failedCalls() + result.lost() > 0 || !result.restored()) {
                 found.add(result.costCase()
                         + ": a call of the webhook has failed, a write is lost, or a role is not restored");
             }
-            if (!result.costCase().limited() && (cost.lists() > MOST_LISTS || cost.writes() > MOST_WRITES)) {
+            if (result.costCase() == CostCase.PRESENT && (cost.lists() > MOST_LISTS || cost.writes() > MOST_WRITES)) {
                 found.add("%d lists and %d writes, of at most %d and %d"
                         .formatted(cost.lists(), cost.writes(), MOST_LISTS, MOST_WRITES));
             }
-            earlier.filter(old -> !result.costCase().limited()
+            earlier.filter(old -> result.costCase() == CostCase.PRESENT
                             && cost.cpu().multipliedBy(LEAST_CPU_FACTOR).compareTo(old) > 0)
                     .ifPresent(old -> found.add(
                             Table.text(cost.cpu()) + " of CPU time, which is over a quarter of " + Table.text(old)));

@@ -30,6 +30,11 @@ final class LoopScenario {
     LoopResult run(Installation installation) {
         Cli.say("# the loop of drains, %s", loopCase);
         installation.use(ScaleScenario.values(workers));
+        return run();
+    }
+
+    /** Uses the operator that is installed. */
+    LoopResult run() {
         try {
             cluster.create(loopCase.protection());
             LoopResult result = measure();
