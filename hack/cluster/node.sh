@@ -76,9 +76,11 @@ stop() {
   network_down
 }
 
+# The node controller removes its taints some time after the condition has changed.
 booted() {
   kubectl get node "$name" -o json | jq -e --arg boot "$(cat "$disk/faked/boot_id")" \
-    '.status | .nodeInfo.bootID == $boot and any(.conditions[]; .type == "Ready" and .status == "True")'
+    '.status.nodeInfo.bootID == $boot and any(.status.conditions[]; .type == "Ready" and .status == "True")
+      and all(.spec.taints[]?; .key != "node.kubernetes.io/not-ready" and .key != "node.kubernetes.io/unreachable")'
 }
 
 case $command in
