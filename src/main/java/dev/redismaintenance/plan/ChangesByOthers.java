@@ -135,7 +135,7 @@ public record ChangesByOthers(
                 && (isSameRun(node)
                         || wasResetHard(node)
                         || !recorded.predecessors().isEmpty()
-                        || !(mayHaveFollowedSpare(node) || wasSecondReplica()));
+                        || !(mayHaveFollowedSpare(node) || wasSecondReplica(node)));
     }
 
     /** A scale-in gives all slots of a shard to the primaries of other shards, and its nodes follow the last slot. */
@@ -174,9 +174,11 @@ public record ChangesByOthers(
     }
 
     /** A restart resets the pin. Beside a spare, the node is then a second replica, which migrates to a primary that has none. */
-    private boolean wasSecondReplica() {
-        // a node that was never seen in place was not released, so it has not restarted
-        return !runs.isEmpty()
+    private boolean wasSecondReplica(Member node) {
+        // before the first run is noted, only a new address shows a restart
+        boolean restarted =
+                !runs.isEmpty() || node.pod().filter(recorded::isOfEarlierPod).isPresent();
+        return restarted
                 && recorded.loans().stream()
                         .flatMap(loan -> view.member(loan.spare()).stream())
                         .anyMatch(spare -> spare.role() == Role.REPLICA

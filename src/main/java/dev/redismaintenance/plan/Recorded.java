@@ -1,6 +1,7 @@
 package dev.redismaintenance.plan;
 
 import dev.redismaintenance.cluster.NodeId;
+import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.SlotRanges;
 import dev.redismaintenance.cluster.slots.SlotJob;
 import dev.redismaintenance.cluster.slots.Transfer;
@@ -137,5 +138,10 @@ public record Recorded(String snapshot, Placement placement, List<Loan> loans, b
     /** A spare that was lent to another shard follows the node into its own, if the node returns there during its maintenance. */
     public Stream<SlotRanges> servedShards(Loan loan) {
         return Stream.concat(Stream.of(placement.node()), loan.serves().stream()).map(placement::shardSlots);
+    }
+
+    /** Returns whether the pod has been recreated since the snapshot. A pod that announces another address always seems so. */
+    public boolean isOfEarlierPod(PodFacts pod) {
+        return !pod.at(placement.own().address().host());
     }
 }

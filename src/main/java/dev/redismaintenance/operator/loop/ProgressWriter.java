@@ -35,8 +35,7 @@ record ProgressWriter(Kubernetes kubernetes) {
         ProgressRecord before = asked.progress();
         boolean ordinary =
                 before.is(Fact.SERVES) && next.is(Fact.SERVES) && next.stage() == Stage.ENTERING && asked.isAnswered();
-        // if the owner is deleted later, only the record tells this deletion from that of the garbage collector
-        // (CascadingDeletion)
+        // once the owner is deleted too, CascadingDeletion needs the record to tell who has deleted this one
         boolean beginsToReturn = asked.isDeleted()
                 && asked.owner().isPresent()
                 && asked.spec().getMode().enters()

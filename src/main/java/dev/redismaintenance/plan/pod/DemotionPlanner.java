@@ -97,8 +97,7 @@ final class DemotionPlanner {
                 Decision own = way == Way.AWAIT_REPLICA
                         ? await()
                         : new Decision.Refuse(Reason.NoEligibleReplica, noCandidateMessage(), verdicts);
-                // no other maintenance joins that replica, so a wait for the turn would only hide what a person has to
-                // do
+                // only a person joins that replica, and a wait for the turn would hide that
                 yield Decisions.blocked(Moment.NO_ELIGIBLE_REPLICA, verdicts, Reason.GateRefused)
                         .filter(gate ->
                                 gate.reason() != Reason.WaitingForTurn || own.reason() != Reason.ReplicaNotJoined)

@@ -131,15 +131,16 @@ public final class DownMember {
     }
 
     /**
-     * A pod that is starting may start empty, and only the snapshot tells where it belongs. A pod on a dead worker terminates for ever,
+     * A recreated pod may start empty, and only the snapshot tells where it belongs. A pod on a dead worker terminates for ever,
      * so a terminating pod counts only if it has started empty before.
      */
     private static boolean isRestarting(Situation s) {
-        boolean startedEmpty = !s.recorded().orElseThrow().predecessors().isEmpty();
+        Recorded recorded = s.recorded().orElseThrow();
+        boolean startedEmpty = !recorded.predecessors().isEmpty();
         return s.pod()
+                .filter(pod -> startedEmpty || (!pod.terminating() && recorded.isOfEarlierPod(pod)))
                 .filter(pod -> pod.terminating()
-                        ? startedEmpty
-                        : !pod.running() && pod.reach().standstill().isEmpty())
+                        || (!pod.running() && pod.reach().standstill().isEmpty()))
                 .isPresent();
     }
 
