@@ -2,6 +2,7 @@ package dev.redismaintenance.operator.observe;
 
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.SlotRanges;
+import dev.redismaintenance.cluster.node.ServerRun;
 import dev.redismaintenance.cluster.pod.LeaveRequest;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.view.ClusterView;
@@ -250,13 +251,18 @@ final class PeerReader {
                         Admission.sole(placement.machine())));
     }
 
+    /** A node that its owner has removed is in no view, so only its noted run shows that. */
     private boolean isChangedByOthers(MaintenanceRequest m) {
-        return snapshot(m)
-                .flatMap(PeerReader::recorded)
-                .map(recorded -> new ChangesByOthers(view, recorded, m.runsOfPod(all), Set.of(), SlotRanges.NONE))
-                .filter(changes ->
-                        node(m).flatMap(view::member).filter(changes::concern).isPresent())
-                .isPresent();
+        boolean removed = m.runsOfPod(all).stream().anyMatch(run -> run.standing() == ServerRun.Standing.REMOVED);
+        return removed
+                || snapshot(m)
+                        .flatMap(PeerReader::recorded)
+                        .map(recorded ->
+                                new ChangesByOthers(view, recorded, m.runsOfPod(all), Set.of(), SlotRanges.NONE))
+                        .filter(changes -> node(m).flatMap(view::member)
+                                .filter(changes::concern)
+                                .isPresent())
+                        .isPresent();
     }
 
     /**
