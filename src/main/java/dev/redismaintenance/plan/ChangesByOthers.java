@@ -7,9 +7,9 @@ import dev.redismaintenance.cluster.node.ServerRun;
 import dev.redismaintenance.cluster.node.ServerRun.Standing;
 import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.Member;
+import dev.redismaintenance.cluster.view.Placement;
 import dev.redismaintenance.cluster.view.Position;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -161,16 +161,24 @@ public record ChangesByOthers(
 
     /** A node follows its last primary into another shard, if that primary was the spare of any maintenance and has gone home. */
     private boolean mayHaveFollowedSpare(Member node) {
-        Map<NodeId, Position> afterwards = recorded.placement().afterwards();
-        Optional<Position> own = Optional.ofNullable(afterwards.get(node.id()));
+        Optional<Position> own = Optional.ofNullable(recorded.placement().afterwards().get(node.id()));
         return view.shardOf(view.primaryOf(node.id()).orElseThrow().id())
                 .map(Member::id)
                 .filter(id -> !id.equals(node.id()))
                 .anyMatch(id ->
                         recorded.loans().stream().anyMatch(loan -> loan.spare().equals(id))
-                                || own.filter(later -> afterwards.containsKey(id)
+                                || own.filter(later -> mayBeSpareOfOthers(id)
                                                 || later.primary().equals(Optional.of(id)))
                                         .isPresent());
+    }
+
+    /** Another maintenance has changed this node. It is no spare if it has handed over another shard, or has taken that shard over. */
+    private boolean mayBeSpareOfOthers(NodeId id) {
+        Placement placement = recorded.placement();
+        return placement.afterwards().containsKey(id)
+                && Stream.of(placement.positions(), placement.afterwards())
+                        .flatMap(positions -> Stream.ofNullable(positions.get(id)))
+                        .allMatch(position -> position.slots().isEmpty() || position.slots().intersects(shard()));
     }
 
     /** A restart resets the pin. Beside a spare, the node is then a second replica, which migrates to a primary that has none. */

@@ -8,9 +8,12 @@ import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Decisions;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Recorded;
+import dev.redismaintenance.plan.Request;
 import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.Step;
 import dev.redismaintenance.plan.Trouble;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -23,6 +26,9 @@ import java.util.stream.Collectors;
  * replaces it. The maintenance can therefore end while the node is still down.
  */
 public final class DownMember {
+    /** A script may run before the server. No status tells a slow script from a server that never starts. */
+    private static final Duration LONGEST_START = Duration.ofMinutes(2);
+
     private DownMember() {}
 
     /** Returns whether the node was down when the snapshot of this maintenance was taken. */
@@ -141,6 +147,16 @@ public final class DownMember {
                 .filter(pod -> startedEmpty || (!pod.terminating() && recorded.isOfEarlierPod(pod)))
                 .filter(pod -> pod.terminating()
                         || (!pod.running() && pod.reach().standstill().isEmpty()))
+                .isPresent();
+    }
+
+    /** Returns whether the container of a recreated pod has only just started, so that its server may still answer. */
+    static boolean awaitsServer(Situation s, Request request) {
+        return s.pod()
+                .filter(pod -> !request.skipShardsRestore() && s.target().filter(Member::reachable).isEmpty())
+                .filter(s.recorded().orElseThrow()::isOfEarlierPod)
+                .flatMap(pod -> pod.reach().started())
+                .filter(started -> Instant.parse(request.now()).isBefore(started.plus(LONGEST_START)))
                 .isPresent();
     }
 

@@ -103,7 +103,7 @@ public final class LeavePlanner {
     }
 
     private Decision putBack() {
-        if (DownMember.needsNoRestore(s)) {
+        if (DownMember.needsNoRestore(s) && !DownMember.awaitsServer(s, request)) {
             return putSettingsBack().or(this::cleanUp).orElseThrow();
         }
         return Stream.<Supplier<Optional<Decision>>>of(

@@ -87,19 +87,16 @@ class OperatorPropertyTest {
             950_938L, // two pods on old files knew each other, so nobody introduced them to the cluster
             960_652L, // the old files of one pod named the lost ID of another pod as an owner of slots
             980_897L, // a primary waited without end for a pod that its owner had removed
+            970_441L, // the maintenance of a silent pod ended before its empty successor answered
+            970_493L, // the owner moved a restarted replica to a shard with another maintenance, and it was sent back
+            930_817L, // a maintenance with podName released the worker of a primary, whose only other copy was held
             960_241L // a borrowed node had a new ID, and its second maintenance recorded it in the shard of the
             // borrower
             );
 
     private static final List<KnownFault> KNOWN_FAULTS = List.of(
-            // a maintenance with podName releases the worker of a primary, so its only other copy is held
-            new KnownFault(930_817, Rule.SAFE_POD_GOES, "cache-3 is held for nothing"),
             // a worker does not observe its waiting pods, so its status keeps their old roles
             new KnownFault(980_707, Rule.STATUS_IS_TRUE, "cache-0 is a PRIMARY with 5461 slots"),
-            // the maintenance of a silent pod ends before its empty successor answers
-            new KnownFault(970_441, Rule.OWNERS_LAYOUT_STAYS, "cache-5 is not where the owner has put it"),
-            // the owner moves a replica just after its restart, beside another maintenance, and it is sent back
-            new KnownFault(970_493, Rule.OWNERS_LAYOUT_STAYS, "cache-5 is not where the owner has put it"),
             // an update waits for a replica whose slots are away for a person's maintenance
             new KnownFault(980_542, Rule.SAFE_POD_GOES, "cache-3 is held for nothing"),
             // a pod on old files knows no node that still runs, so nobody joins it, and it is held

@@ -664,6 +664,30 @@ class OwnersChangesTest {
     }
 
     @Test
+    void a_restarted_pod_keeps_its_new_shard_although_a_maintenance_has_failed_over_in_both_shards() {
+        begin(Topology.of(List.of(1, 1, 2), 0), Flavour.VALKEY_9, Volume.NETWORK);
+        for (String primary : List.of("cache-0", "cache-2")) {
+            namespace.kubernetes.apply(primary, primary, spec -> spec.setEvictHaReplica(false));
+            namespace.within(60, "the release", () -> namespace.isReleased(primary));
+        }
+        String replica = cache.ownsSlots("cache-5") ? "cache-6" : "cache-5";
+        namespace.kubernetes.apply("patch", replica, spec -> spec.setEvictHaReplica(false));
+        namespace.within(60, "the release", () -> namespace.isReleased("patch"));
+        namespace.kubernetes.delete("cache-2");
+        namespace.seconds(30);
+        namespace.operators.get(0).freeze(true);
+        namespace.delete(replica);
+        namespace.seconds(40);
+        owner.replicate(replica, "cache-3");
+        namespace.operators.get(0).freeze(false);
+
+        namespace.kubernetes.delete("patch");
+
+        namespace.within(60, "the end", () -> namespace.kubernetes.get("patch").isEmpty());
+        assertEquals(Optional.of("cache-3"), cache.servers.primaryOf(replica));
+    }
+
+    @Test
     void a_replica_that_the_owner_moves_in_its_own_maintenance_is_not_taken_for_one_that_has_followed_slots() {
         begin(Topology.of(4, 1, 0), Flavour.VALKEY_9, Volume.NETWORK);
         for (String pod : List.of("cache-0", "cache-5")) {

@@ -264,6 +264,7 @@ public final class GeneratedCase {
                         cluster.missingCopies() + " have no copy, and without the operator " + without.missingCopies());
             }
             if (lost > lostWithout) {
+                run.story.tell("without the operator:\n" + control.story);
                 run.findings.violated(
                         Rule.NO_WORSE_THAN_WITHOUT,
                         lost + " keys of " + cluster.name + " have lost writes, and without the operator "

@@ -18,6 +18,7 @@ import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.PodStatus;
 import io.fabric8.kubernetes.api.model.apps.StatefulSetBuilder;
 import io.fabric8.kubernetes.client.utils.Serialization;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -26,6 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The StatefulSets of a {@link SharedNamespace}, with their controller and the kubelets. Pods and StatefulSets are described as Kubernetes
@@ -41,6 +43,7 @@ public final class Workloads {
     private final Map<String, String> passwords = new HashMap<>();
 
     private final Set<String> startedUids = new HashSet<>();
+    private final Map<String, Instant> startsByUid = new ConcurrentHashMap<>();
     private final Map<List<Object>, PodFacts> containers = new HashMap<>();
 
     /**
@@ -310,7 +313,7 @@ public final class Workloads {
                 Optional.of(new Reach.Controller("StatefulSet", set, true)),
                 read.reach().listening(),
                 false,
-                read.reach().started(),
+                read.reach().started().map(any -> startOf(pod)),
                 Optional.empty(),
                 Optional.empty(),
                 read.reach().standstill(),
@@ -338,6 +341,10 @@ public final class Workloads {
                 Optional.of(new Revision("StatefulSet " + set, template.revision())),
                 read.sideCars(),
                 pod.leave());
+    }
+
+    private Instant startOf(PodFacts pod) {
+        return startsByUid.computeIfAbsent(pod.uid(), uid -> namespace.world.clock().instant());
     }
 
     private static PodFacts read(Template template, boolean scheduled, boolean runs, boolean ready) {
