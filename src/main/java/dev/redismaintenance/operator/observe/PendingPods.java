@@ -132,7 +132,8 @@ public final class PendingPods {
                         new Trouble(
                                 Reason.NodeUnreachable,
                                 "it does not answer, and it may be a node that the cluster misses. "
-                                        + "Bring its server back, or wait until a replica has taken over"));
+                                        + "Wait until a replica has taken over, or bring its server back; this shows the cause: "
+                                        + "kubectl describe pod " + pod + " -n " + e.namespace()));
             }
         }
         return rehearse(e, looks, ignored, troubles);

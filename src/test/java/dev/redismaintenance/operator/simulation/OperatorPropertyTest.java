@@ -89,6 +89,7 @@ class OperatorPropertyTest {
             980_897L, // a primary waited without end for a pod that its owner had removed
             970_441L, // the maintenance of a silent pod ended before its empty successor answered
             970_493L, // the owner moved a restarted replica to a shard with another maintenance, and it was sent back
+            990_840L, // the message about a silent pod named no command
             930_817L, // a maintenance with podName released the worker of a primary, whose only other copy was held
             960_241L // a borrowed node had a new ID, and its second maintenance recorded it in the shard of the
             // borrower
