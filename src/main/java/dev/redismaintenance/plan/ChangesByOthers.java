@@ -161,7 +161,8 @@ public record ChangesByOthers(
 
     /** A node follows its last primary into another shard, if that primary was the spare of any maintenance and has gone home. */
     private boolean mayHaveFollowedSpare(Member node) {
-        Optional<Position> own = Optional.ofNullable(recorded.placement().afterwards().get(node.id()));
+        Optional<Position> own =
+                Optional.ofNullable(recorded.placement().afterwards().get(node.id()));
         return view.shardOf(view.primaryOf(node.id()).orElseThrow().id())
                 .map(Member::id)
                 .filter(id -> !id.equals(node.id()))
@@ -178,7 +179,8 @@ public record ChangesByOthers(
         return placement.afterwards().containsKey(id)
                 && Stream.of(placement.positions(), placement.afterwards())
                         .flatMap(positions -> Stream.ofNullable(positions.get(id)))
-                        .allMatch(position -> position.slots().isEmpty() || position.slots().intersects(shard()));
+                        .allMatch(position ->
+                                position.slots().isEmpty() || position.slots().intersects(shard()));
     }
 
     /** A restart resets the pin. Beside a spare, the node is then a second replica, which migrates to a primary that has none. */

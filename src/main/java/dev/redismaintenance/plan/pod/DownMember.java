@@ -153,7 +153,8 @@ public final class DownMember {
     /** Returns whether the container of a recreated pod has only just started, so that its server may still answer. */
     static boolean awaitsServer(Situation s, Request request) {
         return s.pod()
-                .filter(pod -> !request.skipShardsRestore() && s.target().filter(Member::reachable).isEmpty())
+                .filter(pod -> !request.skipShardsRestore()
+                        && s.target().filter(Member::reachable).isEmpty())
                 .filter(s.recorded().orElseThrow()::isOfEarlierPod)
                 .flatMap(pod -> pod.reach().started())
                 .filter(started -> Instant.parse(request.now()).isBefore(started.plus(LONGEST_START)))

@@ -344,7 +344,8 @@ public final class Workloads {
     }
 
     private Instant startOf(PodFacts pod) {
-        return startsByUid.computeIfAbsent(pod.uid(), uid -> namespace.world.clock().instant());
+        return startsByUid.computeIfAbsent(
+                pod.uid(), uid -> namespace.world.clock().instant());
     }
 
     private static PodFacts read(Template template, boolean scheduled, boolean runs, boolean ready) {
