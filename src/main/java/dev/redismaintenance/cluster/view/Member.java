@@ -130,6 +130,10 @@ public record Member(NodeId id, Address address, Role role, Optional<NodeId> pri
         return pod.flatMap(PodFacts::kubernetesNode);
     }
 
+    public Position position() {
+        return new Position(id, pod.map(PodFacts::name).orElse(""), machine(), address, role, primary, slots, configEpoch);
+    }
+
     public boolean onMachineOf(Member other) {
         return machine().isPresent() && machine().equals(other.machine());
     }

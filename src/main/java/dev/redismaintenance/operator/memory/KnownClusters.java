@@ -4,6 +4,7 @@ import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.Member;
+import dev.redismaintenance.cluster.view.Position;
 import dev.redismaintenance.plan.ClusterId;
 import java.time.Instant;
 import java.util.Collections;
@@ -29,7 +30,7 @@ public final class KnownClusters {
     private final ClusterMemory unassigned;
     private long created;
 
-    private record Members(Set<NodeId> nodes, Set<String> pods, Instant seen) {}
+    private record Members(Set<NodeId> nodes, Set<String> pods, List<Position> positions, Instant seen) {}
 
     KnownClusters(BooleanSupplier holdsLease, Consumer<Boolean> failoverResults) {
         this.holdsLease = holdsLease;
@@ -52,6 +53,14 @@ public final class KnownClusters {
         return clusters.entrySet().stream()
                 .filter(e -> e.getValue().pods().contains(pod))
                 .map(Map.Entry::getKey)
+                .findFirst();
+    }
+
+    /** Returns the role of the pod's node in the last observation of its cluster. */
+    public synchronized Optional<Position> positionOf(String pod) {
+        return ofPod(pod).stream()
+                .flatMap(cluster -> clusters.get(cluster).positions().stream())
+                .filter(position -> position.podName().equals(pod))
                 .findFirst();
     }
 
@@ -83,7 +92,8 @@ public final class KnownClusters {
             pods.addAll(complete ? Set.of() : before.pods());
         }
         clusters.values().forEach(other -> other.pods().removeAll(pods));
-        clusters.put(found, new Members(nodes, pods, now));
+        List<Position> positions = view.all().stream().map(Member::position).toList();
+        clusters.put(found, new Members(nodes, pods, positions, now));
         return found;
     }
 

@@ -83,7 +83,8 @@ public final class DrainSurvey {
             }
             found = pending.rehearse(entering, next.get(), found.ignored(), new LinkedHashMap<>(found.troubles()));
         }
-        return new WorkerObservation(situation(drain.spec().getNodeName(), found), List.of(), List.of(), found.looks());
+        return new WorkerObservation(
+                situation(drain.spec().getNodeName(), found), List.of(), List.of(), found.looks(), List.of());
     }
 
     private static Map<String, Observation> without(Set<String> left, Map<String, Observation> all) {

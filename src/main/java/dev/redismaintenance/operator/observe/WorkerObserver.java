@@ -4,6 +4,7 @@ import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.cluster.pod.Cordon;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.view.PodRecord;
+import dev.redismaintenance.cluster.view.Position;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.PodQuery;
@@ -77,7 +78,8 @@ public final class WorkerObserver {
                 WorkerSituation.unknown(resource.getSpec().getNodeName(), parts, Automatic.is(resource)),
                 all,
                 children,
-                Map.of());
+                Map.of(),
+                List.of());
     }
 
     public WorkerObservation look(
@@ -122,7 +124,11 @@ public final class WorkerObserver {
                 sinceLastPod(children, now).compareTo(tooLong) >= 0,
                 evictions,
                 Automatic.is(resource));
-        return new WorkerObservation(situation, all, children, coming.looks());
+        KnownClusters clusters = memory.of(self.namespace()).clusters();
+        List<Position> waiting = coming.pods().stream()
+                .flatMap(pod -> clusters.positionOf(pod).stream())
+                .toList();
+        return new WorkerObservation(situation, all, children, coming.looks(), waiting);
     }
 
     private PendingPods.Found entering(EnteringWorker e, List<WorkerPod> parts, boolean workerExists)

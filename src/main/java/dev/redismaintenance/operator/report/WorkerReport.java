@@ -16,7 +16,7 @@ import dev.redismaintenance.api.PlanStep;
 import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.pod.Cordon;
 import dev.redismaintenance.cluster.text.Plural;
-import dev.redismaintenance.cluster.view.Member;
+import dev.redismaintenance.cluster.view.Position;
 import dev.redismaintenance.operator.observe.WorkerObservation;
 import dev.redismaintenance.operator.resource.ConditionList;
 import dev.redismaintenance.operator.resource.Finding;
@@ -246,19 +246,17 @@ public final class WorkerReport {
 
     private NodeStatus toCome(String pod) {
         Optional<NodeStatus> before = previous.getNodes().stream().filter(n -> n.getPodName().equals(pod)).findFirst();
-        if (!seen.ahead().containsKey(pod) && before.isPresent()) {
-            return Serialization.clone(before.get());
-        }
         NodeStatus node = new NodeStatus();
         node.setPodName(pod);
         node.setKubernetesNode(s.kubernetesNode());
-        Optional<Member> member = Optional.ofNullable(seen.ahead().get(pod)).flatMap(look -> look.situation().target());
-        member.map(Member::id).ifPresent(id -> node.setNodeId(id.value()));
-        node.setRole(member.map(m -> m.role() == Role.PRIMARY ? NodeRole.PRIMARY : NodeRole.REPLICA).orElse(NodeRole.UNKNOWN));
-        node.setSlots(member.map(m -> m.slots().count()).orElse(0));
-        node.setShards((member.filter(Member::voter).isPresent() ? 1 : 0) + "/1");
+        Optional<Position> position = seen.positionOf(pod);
+        position.ifPresent(p -> node.setNodeId(p.id().value()));
+        node.setRole(position.map(p -> p.role() == Role.PRIMARY ? NodeRole.PRIMARY : NodeRole.REPLICA).orElse(NodeRole.UNKNOWN));
+        node.setSlots(position.map(p -> p.slots().count()).orElse(0));
+        node.setShards((node.getSlots() > 0 ? 1 : 0) + "/1");
         node.setProgressPercent(0);
-        Optional.ofNullable(seen.ahead().get(pod)).flatMap(look -> look.passwordSource()).ifPresent(node::setPasswordSource);
+        Optional.ofNullable(seen.ahead().get(pod)).map(look -> look.passwordSource())
+                .orElseGet(() -> before.map(NodeStatus::getPasswordSource)).ifPresent(node::setPasswordSource);
         return node;
     }
 

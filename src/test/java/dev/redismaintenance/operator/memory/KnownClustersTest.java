@@ -4,8 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertSame;
 
+import dev.redismaintenance.cluster.NodeId;
+import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.Member;
+import dev.redismaintenance.cluster.view.Position;
 import dev.redismaintenance.memory.Flavour;
 import dev.redismaintenance.memory.InMemoryCluster;
 import dev.redismaintenance.memory.Simulation;
@@ -41,6 +44,20 @@ class KnownClustersTest {
         assertSame(first, identify(cache));
         assertNotSame(first, identify(queue));
         assertEquals(Optional.of(first), known.ofPod("cache-4"));
+    }
+
+    @Test
+    void a_pod_has_the_role_of_the_last_observation_and_none_while_no_server_answers() {
+        NodeId primary = cache.ofPod("cache-0").orElseThrow().id();
+        NodeId replica = cache.ofPod("cache-3").orElseThrow().id();
+        ClusterMemory cluster = identify(cache);
+        assertEquals(Optional.of(Role.PRIMARY), known.positionOf("cache-0").map(Position::role));
+
+        identify(cache.afterHandover(primary, replica));
+        assertEquals(Optional.of(Role.REPLICA), known.positionOf("cache-0").map(Position::role));
+
+        known.identify(BLIND, cache.members().keySet(), cluster, NOW);
+        assertEquals(Optional.empty(), known.positionOf("cache-0"));
     }
 
     @Test

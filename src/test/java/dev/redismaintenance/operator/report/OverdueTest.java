@@ -78,7 +78,7 @@ class OverdueTest {
         m.getStatus().setSince("2026-11-24T08:00:00Z");
         WorkerSituation situation = new WorkerSituation("worker-2", "cache/patch", Optional.of(new Cordon(true, Set.of("cache/patch"))), List.of(), List.of(), Map.of(),
                 List.of(), true, true, false, false, List.of(), false, EvictionPolicy.NEVER, false);
-        NodeMaintenanceStatus status = WorkerReport.of(m, new WorkerObservation(situation, List.of(m), List.of(), Map.of()),
+        NodeMaintenanceStatus status = WorkerReport.of(m, new WorkerObservation(situation, List.of(m), List.of(), Map.of(), List.of()),
                 new Decision.Done(Reason.InMaintenance, "cordoned", List.of()), false, FOUR_HOURS, now);
         return ConditionList.find(status.getConditions(), ConditionType.Overdue);
     }
