@@ -26,12 +26,13 @@ import java.util.stream.Collectors;
  *
  * <ol>
  * <li>Servers that know nobody else (reset, or without memory) have no view of the cluster and are set aside as isolated.</li>
- * <li>A server that is cut off from a working cluster suspects all others, and learns of no change. Its view does not count.</li>
+ * <li>A server that is cut off from a working cluster suspects all others, and learns of no change. Its view does not count. A server
+ *     that has started with old files can be such a server.</li>
  * <li>Nodes that own nothing and that somebody holds for failed are left out of the comparison: their last known role is
  *     hearsay, and views learn of a failure at different moments. So are handshakes with addresses at which no server answers.</li>
  * <li>Every two views must name the same role, primary and slots for each node; each difference is told, with both views.</li>
- * <li>The map is taken from the view that most share (first by id among equals), so that with a disagreement there is still
- *     something to show; nothing may be decided on it, which {@link ClusterView#agreed()} says.</li>
+ * <li>The map is taken from the view that most share (among equals that of a primary, then by id), so that with a disagreement
+ *     there is still something to show; nothing may be decided on it, which {@link ClusterView#agreed()} says.</li>
  * </ol>
  */
 public final class ViewBuilder {
@@ -55,7 +56,7 @@ public final class ViewBuilder {
         List<NodeReport> views = all.stream().filter(view -> !isCutOff(view, all)).toList();
         // servers of one cluster say nearly the same, so most rows are the same objects
         Set<NodeRow> rows = Collections.newSetFromMap(new IdentityHashMap<>());
-        Set<NodeId> ids = new TreeSet<>();
+        Set<NodeId> ids = all.stream().map(NodeReport::id).collect(Collectors.toCollection(TreeSet::new));
         Set<NodeId> failing = new HashSet<>();
         Set<NodeId> hearsay = new HashSet<>();
         for (NodeReport view : views) {
@@ -97,11 +98,11 @@ public final class ViewBuilder {
                 : views.stream().flatMap(v -> v.row(row.id()).stream()).filter(r -> r.primary().isPresent()).findFirst().orElse(row);
     }
 
-    /** Returns whether the server reaches no other primary, while one that has the majority reports it as failed. */
+    /** Returns whether the server reaches no other primary, while one that has the majority reports it as failed or has forgotten it. */
     private static boolean isCutOff(NodeReport view, List<NodeReport> all) {
         return !view.stateOk() && view.rows().stream().allMatch(row -> row.myself() || row.slots().isEmpty() || row.failing())
                 && all.stream().anyMatch(other -> other.stateOk() && !other.own().slots().isEmpty()
-                        && other.row(view.id()).filter(NodeRow::failed).isPresent());
+                        && other.row(view.id()).map(NodeRow::failed).orElse(true));
     }
 
     /** The view that most have; none when nobody has one. */
@@ -121,7 +122,8 @@ public final class ViewBuilder {
         views.forEach(v -> maps.put(v, placements(v, placements)));
         Map<Map<NodeId, String>, Long> shares = maps.values().stream().collect(Collectors.groupingBy(m -> m, Collectors.counting()));
         NodeReport most = views.stream().max(Comparator.comparing((NodeReport v) -> shares.get(maps.get(v)))
-                .thenComparing(NodeReport::id, Comparator.reverseOrder())).orElseThrow();
+                // a replica on old files has outdated rows about nodes that the others have forgotten
+                .thenComparing(v -> !v.own().slots().isEmpty()).thenComparing(NodeReport::id, Comparator.reverseOrder())).orElseThrow();
         return new Shared(Optional.of(most), disagreements(most, views, maps));
     }
 

@@ -55,10 +55,11 @@ public final class Membership {
         }
         String known = "not all nodes know " + member.name() + ". One of them runs CLUSTER MEET, and the others learn of it from that "
                 + "node. For a minute after a CLUSTER FORGET they ignore this";
-        if (forgotten && others.stream().anyMatch(m -> m.row(id).isPresent() || isMeeting(m, member))) {
+        List<Member> beyondGossip = beyondGossip(others, member);
+        if (forgotten && beyondGossip.isEmpty()) {
             return Optional.of(Decisions.wait(Reason.WaitingForMember, known));
         }
-        Optional<Member> via = (forgotten ? others : s.view().all()).stream()
+        Optional<Member> via = (forgotten ? beyondGossip : s.view().all()).stream()
                 .filter(m -> m.reachable() && !m.isolated() && !m.failing() && !m.id().equals(id) && ofTheCluster(s, m))
                 // its own primary first: a replica that hears of that one's new address from others goes on replicating from the old one (redis 7.0)
                 .min(Comparator.comparing((Member m) -> !member.replicaOf(m.id())).thenComparing(m -> !m.voter()).thenComparing(Member::id));
@@ -77,6 +78,12 @@ public final class Membership {
                         + " to clients, but its address is " + meet.host() + "; running CLUSTER MEET on " + via.get().name()));
     }
 
+    /** Returns the nodes that cannot learn of the member by gossip. A server ignores the gossip of unknown nodes (clusterProcessPacket). */
+    private static List<Member> beyondGossip(List<Member> others, Member member) {
+        List<Member> informed = others.stream().filter(m -> m.row(member.id()).isPresent() || isMeeting(m, member)).toList();
+        return others.stream().filter(m -> informed.stream().noneMatch(source -> m.row(source.id()).isPresent())).toList();
+    }
+
     private static Step.Meet meet(Member via, Member member, String ip, List<NodeId> alsoVia) {
         String host = announced(member).orElseGet(() -> likeThatOf(via, member).orElse(ip));
         NodeRow own = member.report().orElseThrow().own();
@@ -85,14 +92,16 @@ public final class Membership {
 
     /** Old files can name a node that has been removed since. After a MEET, gossip would make that one a member again. */
     private static Optional<Decision> forgetRemoved(Situation s, Member member) {
-        boolean otherFiles = s.recorded().filter(r -> !r.predecessors().isEmpty()).isPresent()
-                && ChangesByOthers.isForgotten(s.view(), member);
-        return member.report().filter(r -> otherFiles).stream().flatMap(r -> r.rows().stream())
+        return member.report().filter(r -> hasOtherFiles(s, member)).stream().flatMap(r -> r.rows().stream())
                 .filter(row -> !row.myself() && !member.replicaOf(row.id()) && s.view().member(row.id()).filter(Member::isolated)
                         .isPresent())
                 .filter(row -> s.view().voters().noneMatch(m -> !m.id().equals(member.id()) && m.row(row.id()).isPresent())).findFirst()
                 .map(row -> Decisions.act(new Step.Forget(row.id(), Set.of(member.id())), Reason.WaitingForMember, member.name()
                         + " has started with old files; running CLUSTER FORGET there for the removed node " + row.id().brief()));
+    }
+
+    private static boolean hasOtherFiles(Situation s, Member member) {
+        return s.recorded().filter(r -> !r.predecessors().isEmpty()).isPresent() && ChangesByOthers.isForgotten(s.view(), member);
     }
 
     /** Old files can claim slots that have failed over since. The server gives those up when it meets an owner with a higher epoch. */
@@ -108,7 +117,7 @@ public final class Membership {
         List<NodeRow> owners = member.report().filter(r -> servesNothing(s, member) && knowsAnother(r, recorded)).stream()
                 .flatMap(r -> r.rows().stream()).filter(row -> !row.slots().isEmpty()).toList();
         return s.view().voters().filter(m -> !owners.isEmpty() && m.reachable() && ofTheCluster(s, m))
-                .filter(m -> member.row(m.id()).map(NodeRow::failing)
+                .filter(m -> hasOtherFiles(s, member) || member.row(m.id()).map(NodeRow::failing)
                         .orElseGet(() -> owners.stream().anyMatch(owner -> m.row(owner.id()).isEmpty())))
                 .filter(m -> m.row(member.id()).isEmpty() && !isMeeting(m, member)).findFirst();
     }

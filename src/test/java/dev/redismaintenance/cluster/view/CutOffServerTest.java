@@ -79,6 +79,25 @@ class CutOffServerTest {
     }
 
     @Test
+    void a_replica_on_old_files_that_nobody_knows_is_a_member_without_a_say() {
+        Story story = Story.of(Topology.of(3, 1, 0), "cache-3");
+        NodeId id = report(story).id();
+        List<Probe> probes = story.situation().view().all().stream()
+                .map(m -> Probe.answered(
+                        m.pod().orElseThrow(),
+                        m.id().equals(id)
+                                ? flagging(report(story), false, "fail?", row -> !row.myself())
+                                : m.report().orElseThrow().without(id)))
+                .toList();
+
+        ClusterView view = ViewBuilder.build(probes, Map.of());
+
+        assertTrue(view.agreed());
+        assertTrue(view.voters().allMatch(Member::goodVoter));
+        assertEquals("cache-3", view.nameOf(id));
+    }
+
+    @Test
     void its_suspicion_counts_until_the_majority_has_decided() {
         Story story = Story.of(Topology.of(3, 1, 0), "cache-3");
 
