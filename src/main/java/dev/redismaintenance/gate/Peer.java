@@ -50,7 +50,9 @@ public record Peer(String name, String podName, Optional<NodeId> node, Optional<
         LEAVING,
         /** Its pod has left its worker, which is in service again. The roles are chosen when the pod has its place. */
         HOMEWARD,
-        /** Its pod has left its worker and lost its data. It is about to make the new server a replica of the old shard. */
+        /** It is a drain that has no NodeMaintenance yet. Its name is that of the worker. */
+        BARE_DRAIN,
+        /** Its server is empty. It is about to make that server a replica of the old shard. */
         REJOINING;
 
         /** Those that hold. */
@@ -75,7 +77,7 @@ public record Peer(String name, String podName, Optional<NodeId> node, Optional<
     }
 
     public String request() {
-        return (is(Is.LEAVING) && !wants() ? "the drain of worker " : "NodeMaintenance ") + name;
+        return (is(Is.BARE_DRAIN) ? "the drain of worker " : "NodeMaintenance ") + name;
     }
 
     public boolean wants() {

@@ -159,6 +159,8 @@ record AutomaticSurvey(
         }
         boolean mayReturn = m.pod().isPresent()
                 || !stopped.isEmpty()
+                // a person may just be joining its successor, as ReplicaHold advises
+                || s.view().all().stream().anyMatch(node -> node.emptyPrimary() && node.available())
                 || s.peers().stream().anyMatch(p -> p.node().equals(Optional.of(m.id())));
         return m.voter() ? s.view().down(m) : s.view().suspected(m) && mayReturn;
     }

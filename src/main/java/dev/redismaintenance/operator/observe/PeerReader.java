@@ -107,7 +107,7 @@ final class PeerReader {
                         p.name(),
                         Optional.empty(),
                         Optional.empty(),
-                        Set.of(Peer.Is.LEAVING, Peer.Is.SETTLED)));
+                        Set.of(Peer.Is.LEAVING, Peer.Is.SETTLED, Peer.Is.BARE_DRAIN)));
     }
 
     private boolean isToLeave(PodFacts pod) {
@@ -230,10 +230,13 @@ final class PeerReader {
                 .orElseGet(() -> Optional.ofNullable(pods.get(m.pod()))
                         .filter(PodFacts::running)
                         .isPresent());
+        // a node that was recorded as a borrowed spare has no shard once it is given back
+        SlotRanges home =
+                placement(m).map(p -> p.asOf(view).shardSlots(p.node())).orElse(SlotRanges.NONE);
         return empty
-                && records.presence(m) != Presence.HERE
+                && (records.presence(m) != Presence.HERE || !m.wants())
                 && !m.spec().isSkipShardsRestore()
-                && view.voters().anyMatch(primary -> primary.slots().equals(recordedSlots(m)))
+                && view.voters().anyMatch(primary -> primary.slots().equals(home))
                 && !isChangedByOthers(m);
     }
 

@@ -10,6 +10,7 @@ import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.Loan;
 import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.gate.Backlog;
+import dev.redismaintenance.gate.Peer;
 import dev.redismaintenance.gate.Room;
 import dev.redismaintenance.plan.AutomaticRequest;
 import dev.redismaintenance.plan.Recorded;
@@ -19,6 +20,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Which spare could take over replica duty for this primary?
@@ -37,6 +39,8 @@ final class Spares {
     private final Member primary;
     private final Set<NodeId> gone;
     private final Set<NodeId> lent;
+    /** These nodes are empty only until their own maintenances have made them replicas again. */
+    private final Set<NodeId> rejoining;
     private final Set<NodeId> avoided;
     /** These replicas have failed to replicate for long. RedundancyKept would refuse each as a spare for just as long. */
     private final Set<NodeId> overdue;
@@ -53,6 +57,8 @@ final class Spares {
         this.primary = primary;
         this.gone = gone;
         this.lent = s.lent();
+        this.rejoining = s.peers().stream().filter(p -> p.is(Peer.Is.REJOINING)).flatMap(p -> p.node().stream())
+                .collect(Collectors.toSet());
         this.avoided = s.avoided();
         this.overdue = s.automatic().map(AutomaticRequest::overdue).orElse(Set.of());
         this.recorded = s.recorded();
@@ -119,7 +125,7 @@ final class Spares {
                 || Room.cannotFork(primary).isPresent() || Backlog.doesNotFit(primary, keyLoss).isPresent() || !able(m)) {
             return false;
         }
-        return m.role() == Role.PRIMARY ? empty(m)
+        return m.role() == Role.PRIMARY ? empty(m) && !rejoining.contains(m.id())
                 : !overdue.contains(m.id()) && !staysByOwner(m) && m.primary().filter(p -> canGiveAway(p, m)).isPresent();
     }
 
