@@ -87,6 +87,11 @@ public final class SlotRanges {
         return new SlotRanges(bits);
     }
 
+    /** Returns whether these slots include more than half of the others. */
+    public boolean hasMostOf(SlotRanges other) {
+        return 2 * common(other).count() > other.count();
+    }
+
     public boolean intersects(SlotRanges other) {
         return bits.intersects(other.bits);
     }

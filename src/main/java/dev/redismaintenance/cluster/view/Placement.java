@@ -66,8 +66,7 @@ public record Placement(NodeId node, String podName, String activation, String t
         long epoch = report.map(NodeReport::currentEpoch).orElseGet(() -> view.all().stream().flatMap(m -> m.report().stream())
                 .mapToLong(NodeReport::currentEpoch).max().orElse(0));
         Map<NodeId, Position> positions = new HashMap<>();
-        view.all().forEach(m -> positions.put(m.id(), new Position(m.id(), m.pod().map(PodFacts::name).orElse(""),
-                m.machine(), m.address(), m.role(), m.primary(), m.slots(), m.configEpoch())));
+        view.all().forEach(m -> positions.put(m.id(), m.position()));
         Map<NodeId, Map<String, String>> settings = new HashMap<>();
         view.all().forEach(m -> m.report().ifPresent(r -> settings.put(m.id(), changeable(r))));
         return new Placement(node, podName, activation, takenBy, takenAt, reason,
@@ -186,8 +185,7 @@ public record Placement(NodeId node, String podName, String activation, String t
         // a rebalance may have changed the shard since
         Optional<NodeId> followed = Optional.ofNullable(home.get(away.id())).flatMap(Position::primary)
                 .filter(id -> home.containsKey(id) && home.get(id).slots().intersects(away.slots()));
-        Optional<NodeId> withMost = home.values().stream().filter(p -> 2 * p.slots().common(away.slots()).count() > away.slots().count())
-                .map(Position::id).findFirst();
+        Optional<NodeId> withMost = home.values().stream().filter(p -> p.slots().hasMostOf(away.slots())).map(Position::id).findFirst();
         owner(home, away.slots()).or(() -> followed).or(() -> withMost).filter(id -> !id.equals(away.id())).ifPresent(standIn -> {
             SlotRanges shard = home.get(standIn).slots();
             home.replaceAll((id, p) -> id.equals(standIn) || p.primary().filter(standIn::equals).isPresent() ? p.with(SlotRanges.NONE).following(Optional.of(away.id())) : p);
@@ -267,7 +265,8 @@ public record Placement(NodeId node, String podName, String activation, String t
         if (position == null) {
             return SlotRanges.NONE;
         }
-        return position.role() == Role.PRIMARY ? position.slots()
-                : position.primary().map(positions::get).map(Position::slots).orElse(SlotRanges.NONE);
+        // the primary of a spare's home may be a replica itself, for another maintenance
+        return position.role() == Role.PRIMARY ? position.slots() : position.primary().map(positions::get)
+                .map(primary -> primary.primary().map(positions::get).orElse(primary).slots()).orElse(SlotRanges.NONE);
     }
 }

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 
 /**
  * Gives a new placement of a pod all that its earlier placement has still to restore: the role, the workers, the shards of the replicas,
@@ -66,7 +67,7 @@ public final class PlacementRenewal {
     }
 
     private Map<NodeId, Position> restored(Map<NodeId, Position> now, Placement before) {
-        Map<NodeId, Position> home = Placement.sparesHome(now, spares, List.of(before));
+        Map<NodeId, Position> home = new TreeMap<>(now);
         home.keySet().removeIf(id -> formerIds.contains(id) && !id.equals(present.node()));
         SlotRanges shard = present.shardSlots(present.node());
         // a node that somebody has attached to another shard stays there
@@ -74,6 +75,8 @@ public final class PlacementRenewal {
             Placement.giveBack(home, before.own());
             follow(home, before.node(), before);
         }
+        // a spare that has taken the shard over can go home only without it
+        home.putAll(Placement.sparesHome(home, spares, List.of(before)));
         // only a replica that has followed the node's slots returns from another shard
         before.positions().keySet().stream()
                 .filter(id -> !id.equals(before.node())

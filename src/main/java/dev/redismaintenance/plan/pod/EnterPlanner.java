@@ -150,7 +150,7 @@ public final class EnterPlanner {
         Recorded recorded = s.recorded().get();
         if (hasGotShard(recorded)) {
             return Optional.of(Decisions.act(new Step.TakeSnapshot(Optional.empty()), Reason.TakingSnapshot,
-                    "recording the slots that pod " + request.podName() + " has got since its snapshot"));
+                    "recording the shard that pod " + request.podName() + " has got since its snapshot"));
         }
         return !recorded.thisActivation() && request.overwriteSnapshot()
                 ? Optional.of(Decisions.act(new Step.TakeSnapshot(Optional.of(recorded.snapshot())), Reason.TakingSnapshot,
@@ -158,12 +158,15 @@ public final class EnterPlanner {
                 : Optional.empty();
     }
 
-    /** A rebalance can make a shard of an empty node. Once a replica has taken that over, only a snapshot leads the node back there. */
+    /**
+     * A rebalance can make a shard of an empty node. A failed primary is recorded as an empty node too, and returns as a replica. After
+     * a handover or the loss of its disk, only a snapshot leads the node back to that shard.
+     */
     private boolean hasGotShard(Recorded recorded) {
         return s.begun() && !recorded.isNamed() && !recorded.slotsMoved() && !s.sharesSnapshot()
                 && recorded.placement().shardSlots(recorded.placement().node()).isEmpty()
-                && s.target().filter(node -> !node.slots().minus(s.guests()).isEmpty() && !s.lent().contains(node.id()))
-                        .filter(node -> !s.view().replicasOf(node.id()).isEmpty()).isPresent();
+                && s.target().filter(node -> !s.lent().contains(node.id())).filter(node -> DownMember.atStart(s) && node.receivesStream()
+                        || !node.slots().minus(s.guests()).isEmpty() && !s.view().replicasOf(node.id()).isEmpty()).isPresent();
     }
 
     /** Told once, and here: what a crash loop comes to say later would change the status each time. */

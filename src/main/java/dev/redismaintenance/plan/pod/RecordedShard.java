@@ -33,7 +33,12 @@ final class RecordedShard {
         return Stream.concat(Stream.of(placement.node()), copies)
                 .flatMap(id -> s.view().primaryOf(nodes.id(id)).stream())
                 .filter(primary -> primary.slots().intersects(slots))
-                .findFirst();
+                .findFirst()
+                // the node has lost its ID, and the shard had no other node when it was recorded
+                .or(() -> s.view()
+                        .voters()
+                        .filter(primary -> primary.slots().hasMostOf(slots))
+                        .findFirst());
     }
 
     /** Makes an empty node a replica of its shard again. A node that someone has given slots, or attached elsewhere, stays as it is. */
