@@ -51,12 +51,10 @@ record RolloutSurvey(
                 .flatMap(name -> pods.get(name).leave().request().stream())
                 .anyMatch(asked -> asked.kind() == LeaveRequest.Kind.Drain);
         return behindDrain
-                || (rollout.away().isEmpty()
-                        && all.stream()
-                                .filter(m ->
-                                        m.isOfSinglePod() && rollout.toCome().contains(m.pod()))
-                                .map(MaintenanceRequest::stage)
-                                .anyMatch(Stage::held));
+                || all.stream()
+                        .filter(m -> m.isOfSinglePod() && rollout.toCome().contains(m.pod()))
+                        .map(MaintenanceRequest::stage)
+                        .anyMatch(Stage::held);
     }
 
     /** Who may not read StatefulSets judges by the pods alone. */
