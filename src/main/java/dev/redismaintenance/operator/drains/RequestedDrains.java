@@ -194,11 +194,15 @@ final class RequestedDrains {
         };
     }
 
+    /** A drain and an update can ask for a pod in turns. The pod records only the latest request. */
     private Optional<MaintenanceRequest> maintenanceOf(Asked one) {
         return all.stream()
-                .filter(m -> (m.isOfWorker() || m.isOfSinglePod()) && m.target().equals(one.target()))
-                .filter(MaintenanceRequest::holds)
-                .findFirst();
+                .filter(m -> m.holds() && (m.isOfWorker() || m.isOfSinglePod()))
+                .filter(m -> m.isOfWorker()
+                        ? one.pod().isOn(m.target().name())
+                        : m.pod().equals(one.pod().name()))
+                .filter(MaintenanceRequest::isAnswered)
+                .min(Comparator.comparing(m -> !m.target().equals(one.target())));
     }
 
     /** Returns the pods that are held, with the maintenance that each waits for and what that says. */
