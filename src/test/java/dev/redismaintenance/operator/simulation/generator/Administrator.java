@@ -165,6 +165,19 @@ final class Administrator implements Oracle {
         return replica.map(pod -> "CLUSTER FAILOVER FORCE on " + pod);
     }
 
+    /** The servers elect no replica that has restarted since its primary was lost. A person promotes it, with or without the operator. */
+    void promoteOrphanedReplicas() {
+        for (TrueCluster cluster : run.withShards()) {
+            cluster.pods().stream()
+                    .filter(pod -> cluster.servers.up(pod) && cluster.followsLostFiles(pod))
+                    .forEach(pod -> {
+                        run.story.tell("a person acts: CLUSTER FAILOVER FORCE on " + pod);
+                        cluster.changes();
+                        cluster.servers.personForcesFailover(pod);
+                    });
+        }
+    }
+
     /** Follows the advice to skip the restore, but only if the cause is not the operator's doing. */
     private Optional<String> skipRestore() {
         List<String> causes = Stream.concat(
@@ -228,14 +241,20 @@ final class Administrator implements Oracle {
         return named.map(primary -> {
             cluster.changes();
             cluster.shardOf.put(pod, cluster.servedBy(primary));
-            cluster.pods().stream()
-                    .filter(cluster.servers::up)
-                    .forEach(other -> FORGET.matcher(message)
-                            .results()
-                            .forEach(id -> cluster.servers.personForgets(other, new NodeId(id.group(1)))));
-            run.start(owner.addNode(pod).then(Activity.once(() -> owner.replicate(pod, primary))));
+            run.start(owner.addNode(pod).then(Activity.once(() -> {
+                owner.replicate(pod, primary);
+                forget(cluster, message);
+            })));
             return pod + " is joined";
         });
+    }
+
+    private static void forget(TrueCluster cluster, String message) {
+        cluster.pods().stream()
+                .filter(cluster.servers::up)
+                .forEach(pod -> FORGET.matcher(message)
+                        .results()
+                        .forEach(id -> cluster.servers.personForgets(pod, new NodeId(id.group(1)))));
     }
 
     private Optional<String> removeBudgets() {

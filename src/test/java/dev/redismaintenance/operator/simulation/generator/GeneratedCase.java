@@ -138,6 +138,7 @@ public final class GeneratedCase {
             run.findings.violated(Rule.EVERYTHING_ENDS, "the maintenances do not end\n" + run.namespace);
             return false;
         }
+        administrator.promoteOrphanedReplicas();
         seconds(REST / 2);
         int changes = progress;
         seconds(REST);

@@ -191,6 +191,13 @@ final class TrueCluster {
                                         && servers.holdsKeys(pod)));
     }
 
+    /** Returns whether the pod replicates a node whose files were lost in a way that the operator does not answer for. */
+    boolean followsLostFiles(String pod) {
+        return servers.primaryOf(pod)
+                .filter(primary -> lostFiles.stream().anyMatch(lost -> primary.startsWith(lost + "~")))
+                .isPresent();
+    }
+
     boolean hasMajority() {
         return servers.majorityWithout(List.of());
     }

@@ -55,8 +55,10 @@ public final class Workloads {
     public record Template(String revision, boolean sidecar, Optional<String> secret, boolean cures) {
         public static final Template PLAIN = new Template("v1", false, Optional.empty(), false);
 
+        /** A revision is a hash of its template, so two updates with a rollback between them can differ in it. */
         public Template next(Optional<String> newSecret, boolean cure) {
-            return new Template(revision + "+", sidecar, newSecret, cure);
+            String change = (cure ? "c" : "") + (newSecret.equals(secret) ? "" : "s");
+            return new Template(revision + "+" + change, sidecar, newSecret, cure);
         }
     }
 
