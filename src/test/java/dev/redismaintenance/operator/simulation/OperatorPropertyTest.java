@@ -91,17 +91,29 @@ class OperatorPropertyTest {
             970_493L, // the owner moved a restarted replica to a shard with another maintenance, and it was sent back
             990_840L, // the message about a silent pod named no command
             930_817L, // a maintenance with podName released the worker of a primary, whose only other copy was held
-            960_241L // a borrowed node had a new ID, and its second maintenance recorded it in the shard of the
-            // borrower
+            960_241L, // a borrowed node with a new ID was recorded in the shard of the borrower
+            1_100_336L, // the same, after a second drain had renewed the snapshot of the borrower
+            1_100_143L, // a restarted replica was borrowed while it was empty, and detached at the end
+            1_100_179L, // the same, by the primary of its own shard
+            1_100_403L, // a pod was borrowed while a person followed the advice to join it
+            1_100_363L, // a primary waited for a former spare to rejoin a shard
+            1_100_498L, // a node with a new ID did not find its shard after a rebalance
+            980_707L, // the status of a worker kept the old roles of its waiting pods
+            940_271L, // a pod on old files knew no node that still ran, so it was held
+            1_100_204L, // the outdated view of such a pod made the cluster seem scattered
+            1_100_082L, // the outdated view of a replica was taken for that of the cluster
+            1_200_078L, // nobody introduced a pod on old files that still found a primary
+            1_000_990L, // a shard was down while all other nodes got new IDs, so no gossip reached it
+            1_100_759L, // the end of a person's maintenance and an update waited for each other
+            1_300_113L, // a failed primary returned as a replica, lost its disk, and was restored as an empty node
+            1_300_896L, // a spare was recorded with a former primary of its own shard, and ended empty
+            1_300_106L, // two simulated templates had one revision
+            1_200_271L // a drain and an update asked in turns, and every second refusal named no cause
             );
 
     private static final List<KnownFault> KNOWN_FAULTS = List.of(
-            // a worker does not observe its waiting pods, so its status keeps their old roles
-            new KnownFault(980_707, Rule.STATUS_IS_TRUE, "cache-0 is a PRIMARY with 5461 slots"),
             // an update waits for a replica whose slots are away for a person's maintenance
             new KnownFault(980_542, Rule.SAFE_POD_GOES, "cache-3 is held for nothing"),
-            // a pod on old files knows no node that still runs, so nobody joins it, and it is held
-            new KnownFault(940_271, Rule.SAFE_POD_GOES, "cache-5 is held for nothing"),
             // a new operator pod cannot log in after the Secret has changed, so it holds the pod
             new KnownFault(940_194, Rule.SAFE_POD_GOES, "cache-6 is held for nothing"));
 
