@@ -99,9 +99,10 @@ class NoClusterNodeIT {
                 set.ask("cache-0", Disruption.Kind.EVICTION, answer -> !answer.isEmpty());
                 set.ask("cache-0", Disruption.Kind.EVICTION, String::isEmpty);
 
-                assertEquals(
-                        List.of(),
-                        set.forecasts().stream().filter(DrainForecast::isHeld).toList());
+                // each restart runs a container for a moment, and its server could be loading data then
+                Awaitility.await("a forecast between the restarts")
+                        .atMost(Duration.ofSeconds(30))
+                        .until(() -> set.forecasts().stream().noneMatch(DrainForecast::isHeld));
                 assertEquals(List.of(), new Maintenances(ground.client, ground.namespace).snapshots());
             }
         }
