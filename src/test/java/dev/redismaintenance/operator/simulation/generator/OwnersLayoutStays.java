@@ -5,7 +5,6 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /** {@link Rule#OWNERS_LAYOUT_STAYS}. The roles within a shard may differ in the end, because they follow the pods that have moved. */
 final class OwnersLayoutStays implements Oracle {
@@ -32,7 +31,7 @@ final class OwnersLayoutStays implements Oracle {
     public void afterSecond() {
         for (TrueCluster cluster : run.withShards()) {
             cluster.chosenPrimaries.keySet().stream()
-                    .flatMap(shard -> copies(cluster, shard))
+                    .flatMap(shard -> cluster.members(shard).stream())
                     .filter(pod -> run.maintenances().stream().anyMatch(m -> run.names(m.getSpec(), pod)))
                     .forEach(maintained::add);
             cluster.pods().stream()
@@ -55,7 +54,7 @@ final class OwnersLayoutStays implements Oracle {
                 .ifPresent(chosen -> {
                     int shard = cluster.servedBy(chosen);
                     cluster.chosenPrimaries.remove(shard);
-                    boolean named = copies(cluster, shard).anyMatch(maintained::contains);
+                    boolean named = cluster.members(shard).stream().anyMatch(maintained::contains);
                     if (!run.findings.exempts(Exemption.FAILOVER_IN_MAINTAINED_SHARD, named)
                             && !run.findings.exempts(Exemption.PRIMARIES_SHARE_WORKER, isCrowded(cluster))) {
                         violated("a person's failover to " + chosen + " is undone");
@@ -70,11 +69,6 @@ final class OwnersLayoutStays implements Oracle {
                 && !cluster.servers.othersKnowPrimaryOf(pod)) {
             unheard.add(pod);
         }
-    }
-
-    /** The servers may have moved the primary here from the shard that its owner had chosen. */
-    private static Stream<String> copies(TrueCluster cluster, int shard) {
-        return Stream.concat(cluster.members(shard).stream(), cluster.primaryOf(shard).stream());
     }
 
     private boolean isCrowded(TrueCluster cluster) {
