@@ -42,24 +42,21 @@ record ClusterObservation(
             Map<String, NodeId> ids,
             NamespaceMemory namespace,
             Instant now) {
-        ClusterView answered = ViewBuilder.build(found.members().probes(), ids);
-        Map<NodeId, Endpoint> endpoints = found.members().endpoints(answered);
-        ClusterView view = CredentialSurvey.addTo(answered, endpoints);
+        ClusterView view = viewOf(found.members(), ids);
         ClusterMemory assumed = namespace.clusterOf(first).orElseGet(namespace.clusters()::unknown);
         ClusterMemory cluster = namespace.clusters().identify(view, records.recordedNodes(first), assumed, now);
         if (cluster.othersAtWork()
                 .since(view.all().stream().flatMap(m -> m.pod().stream()).toList())) {
             cluster.foreignFailovers().forget();
         }
+        List<Takeover> takeovers = cluster.foreignFailovers().look(view, now);
         return new ClusterObservation(
-                first,
-                found,
-                records,
-                ids,
-                view,
-                endpoints,
-                cluster,
-                cluster.foreignFailovers().look(view, now));
+                first, found, records, ids, view, found.members().endpoints(view), cluster, takeovers);
+    }
+
+    private static ClusterView viewOf(MemberSearch members, Map<String, NodeId> ids) {
+        ClusterView answered = ViewBuilder.build(members.probes(), ids);
+        return CredentialSurvey.addTo(answered, members.endpoints(answered));
     }
 
     MemberSearch members() {
@@ -94,8 +91,9 @@ record ClusterObservation(
     }
 
     /**
-     * Returns this observation with a pod that the cluster does not know: an empty successor, or a silent pod at a new address. Only the
-     * request of that pod may take it for a node.
+     * Returns this observation with a pod that the cluster does not know: an empty successor, or a silent pod at a new address. No server
+     * is asked again. Only the request of that pod may take it for a node: other requests would record it in their snapshots, and tell it
+     * the owners of the slots that they move.
      */
     ClusterObservation including(
             MaintenanceRequest request, String pod, Optional<NodeId> node, NamespaceMemory namespace, Instant now) {
@@ -112,13 +110,11 @@ record ClusterObservation(
         }
         Map<String, NodeId> ids = new HashMap<>(recordedIds);
         node.ifPresent(id -> ids.put(pod, id));
-        return of(
-                request,
-                new ClusterDiscovery.Found(found.pods(), wider, found.chosen(), found.invalid()),
-                records,
-                ids,
-                namespace,
-                now);
+        ClusterView withPod = viewOf(wider, ids);
+        // the pod's requests belong to the pass of this cluster from now on
+        ClusterMemory cluster = namespace.clusters().identify(withPod, records.recordedNodes(request), memory, now);
+        return new ClusterObservation(
+                first, found, records, ids, withPod, wider.endpoints(withPod), cluster, takeovers);
     }
 
     /** Returns the pods whose servers somebody has removed from the cluster, and that still have a setting for the request to restore. */
