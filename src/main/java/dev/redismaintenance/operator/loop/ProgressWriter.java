@@ -19,8 +19,8 @@ record ProgressWriter(Kubernetes kubernetes) {
     private static final Logger LOG = LoggerFactory.getLogger(ProgressWriter.class);
 
     /**
-     * Returns whether the record has to be stored now. Others act on the stage, and on whether a pod has left. Short steps on a pod that
-     * serves elsewhere do not concern them. The other facts can be observed again, so they wait for the next status.
+     * Returns whether the record has to be stored now. Others act on the stage, on a failover, and on whether a pod has left. Short steps
+     * on a pod that serves elsewhere do not concern them. The other facts can be observed again, so they wait for the next status.
      *
      * @param withStatus a status follows, which would count as that of an earlier version if no record existed
      */
@@ -41,6 +41,7 @@ record ProgressWriter(Kubernetes kubernetes) {
                 && asked.spec().getMode().enters()
                 && !before.stage().returns();
         return beginsToReturn
+                || (next.is(Fact.FAILOVER) && !before.is(Fact.FAILOVER))
                 || (next.stage() != asked.stage() && !(ordinary && before.stage() == Stage.RELEASED))
                 || (asked.wants()
                         && Stream.of(Fact.LEFT, Fact.SERVES).anyMatch(fact -> before.is(fact) != next.is(fact)));

@@ -19,6 +19,9 @@ import java.util.Optional;
 /**
  * Limits how often the statuses of a drain are written. Ten pods pass some 300 of them, and each is sent to every watcher. A status is
  * written at once if it releases a worker, ends a release, announces a failover or begins a wait. Any other is written after ten seconds.
+ *
+ * <p>No decision of this version depends on the limit, but an operator pod of an earlier version acts on those statuses. A limit that knew
+ * only {@code Ready} and {@code Stalled} wrote 169 statuses instead of 104 for the 16 pods of {@code DrainCostTest}.
  */
 record StatusLimit(Reconciliation r, Pace pace) {
 
