@@ -177,6 +177,22 @@ class ArchitectureTest {
         assertEquals(List.of("EarlierStatus"), readers);
     }
 
+    @Test
+    void hold_release_and_failing_closed_do_not_depend_on_who_has_asked_for_a_maintenance() {
+        Set<String> deciders = Set.of("ReleasePlanner", "DeletionCost", "ReadyCheck", "PodRelease", "ReleaseCheck", "ReleaseSurvey",
+                "StoppedPodSurvey", "LeftOutPods", "DrainableLabeler", "PodProtection", "FailClosed", "FailClosedSource");
+        List<JavaClass> found = CLASSES.stream().filter(type -> deciders.contains(type.getSimpleName())).toList();
+        assertEquals(deciders.size(), found.size());
+        assertEquals(List.of(), found.stream().flatMap(type -> type.getCodeUnitAccessesFromSelf().stream())
+                .filter(ArchitectureTest::readsOrigin).map(JavaAccess::getDescription).toList());
+    }
+
+    private static boolean readsOrigin(JavaAccess<?> access) {
+        String owner = access.getTargetOwner().getSimpleName();
+        return owner.startsWith("Automatic") || !owner.equals(access.getOriginOwner().getSimpleName())
+                && Set.of("automatic", "isAutomaticRoot", "origin", "requestedBy", "forUpdate").contains(access.getName());
+    }
+
     private static boolean readsStatus(JavaAccess<?> access) {
         String owner = access.getTargetOwner().getSimpleName();
         return owner.equals("Reported") || owner.equals("ConditionList") && access.getName().equals("find")

@@ -2,7 +2,6 @@ package dev.redismaintenance.plan;
 
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.pod.LeaveRequest;
-import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.view.Member;
 import java.util.List;
 import java.util.Optional;
@@ -12,7 +11,6 @@ import java.util.Set;
  * What only an automatic maintenance knows. Nobody is there to choose its way, so it waits for absent servers, and for a limited time.
  *
  * @param kind what has asked the pod to leave; empty without the webhook
- * @param stopped the pods around the cluster in which certainly no server runs
  * @param awaited the servers that are restarting or cannot replicate, and may soon be a replica in sync
  * @param overdue those that were awaited for long enough
  * @param failedShards the primaries that stay down without a successor, while a majority can still vote
@@ -21,9 +19,7 @@ import java.util.Set;
  * @param copy whether the pod's eviction needs and justifies a copy
  */
 public record AutomaticRequest(
-        String namespace,
         Optional<LeaveRequest.Kind> kind,
-        List<PodFacts> stopped,
         Set<NodeId> awaited,
         Set<NodeId> overdue,
         Set<NodeId> failedShards,
@@ -33,9 +29,5 @@ public record AutomaticRequest(
 
     public boolean isUpdate() {
         return kind.equals(Optional.of(LeaveRequest.Kind.Update));
-    }
-
-    public boolean isStopped(PodFacts pod) {
-        return stopped.stream().anyMatch(one -> one.name().equals(pod.name()));
     }
 }

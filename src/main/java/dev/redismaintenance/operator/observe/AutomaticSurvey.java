@@ -3,13 +3,11 @@ package dev.redismaintenance.operator.observe;
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.pod.PodFacts;
-import dev.redismaintenance.cluster.pod.Reach;
 import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.cluster.view.ViewBuilder;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
-import dev.redismaintenance.operator.connect.ConnectionChoice;
 import dev.redismaintenance.operator.memory.Absences;
 import dev.redismaintenance.operator.resource.MaintenanceRequest;
 import dev.redismaintenance.plan.AutomaticRequest;
@@ -22,7 +20,6 @@ import dev.redismaintenance.plan.replica.ShardCopies;
 import dev.redismaintenance.server.ServerException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -31,15 +28,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
- * Adds to the observation of an automatic maintenance which servers are stopped, and for which it still waits.
+ * Adds to the observation of an automatic maintenance for which servers it still waits. That chooses its way, and never decides a release.
  *
  * @param forced the worker goes down whether or not its pods have left, so nothing waits for a person
  */
-record AutomaticSurvey(
-        Kubernetes kubernetes, MaintenanceRequest self, MemberSearch members, ConnectionChoice chosen, boolean forced) {
+record AutomaticSurvey(Kubernetes kubernetes, MaintenanceRequest self, MemberSearch members, boolean forced) {
 
     /** A restarting pod has to be scheduled, get its volume and pull its image. The time is an estimate, not a measurement. */
     private static final Duration REPLICA_TIME = Duration.ofMinutes(2);
@@ -48,12 +43,12 @@ record AutomaticSurvey(
     /** An election begins within seconds of the failure ({@code clusterHandleSlaveFailover}), and another failover would spoil it. */
     private static final Duration ELECTION_TIME = Duration.ofSeconds(15);
 
-    Situation addTo(Situation s, Collection<PodFacts> pods, Absences absences, Instant now) throws KubernetesException {
+    Situation addTo(Situation s, Absences absences, Instant now) throws KubernetesException {
         if (!self.automatic()) {
             return s;
         }
         ClusterView view = s.view();
-        List<PodFacts> stopped = stopped(s, pods);
+        List<PodFacts> stopped = s.subject().stopped().all();
         List<Member> successors = unjoined(s, stopped);
         List<Member> unjoined = forced ? List.of() : successors;
         Predicate<Member> awaitsRepair =
@@ -78,20 +73,16 @@ record AutomaticSurvey(
                         && !excused.contains(m.id()));
         Set<NodeId> failed = self.requestedBy().isPresent() ? failedShards(view, absent) : Set.of();
         AutomaticRequest request = new AutomaticRequest(
-                self.namespace(),
                 self.requestedBy(),
-                stopped,
                 replicas.stream().filter(id -> !overdue.contains(id)).collect(Collectors.toSet()),
                 overdue,
                 failed,
-                hasToMoveFirst(s) ? Set.of(s.node().orElseThrow()) : moving(s, overdue),
+                moving(s, overdue),
                 unjoined,
                 new CopyNeedSurvey(kubernetes, self).of(s, forced));
         Permissions rights = s.rights();
-        // with cluster-require-full-coverage every server reports the failed shard as its own failure, but it still
-        // votes
         return new Situation(
-                failed.isEmpty() ? view : view.withReports(view.members().keySet(), (id, report) -> report.inOrder()),
+                failed.isEmpty() ? view : withoutStateOfFailedShards(view),
                 s.subject(),
                 s.others(),
                 new Permissions(
@@ -103,6 +94,14 @@ record AutomaticSurvey(
                 s.slots(),
                 s.recorded(),
                 s.remembered());
+    }
+
+    /**
+     * With cluster-require-full-coverage every server reports a failed shard as its own failure, but it still votes. The state of a node
+     * that the others have lost stays, because it shows that this node is cut off.
+     */
+    private static ClusterView withoutStateOfFailedShards(ClusterView view) {
+        return view.withReports(ids(view, m -> m.voter() || !m.failing()), (id, report) -> report.inOrder());
     }
 
     /** Returns the replicas on the primary's own worker that it waits for. Without that wait, its slots would move. */
@@ -124,21 +123,6 @@ record AutomaticSurvey(
             }
         }
         return moving;
-    }
-
-    /** Returns whether the pod is a stalled replica that can take over only after it has left the worker of its primary. */
-    private boolean hasToMoveFirst(Situation s) throws KubernetesException {
-        Optional<Member> replica = s.target()
-                .filter(node -> !node.voter() && self.stage().stalled() && self.scope() == Scope.PART)
-                .filter(node -> s.view()
-                        .primaryOf(node.id())
-                        .filter(primary -> primary.voter()
-                                && node.onMachineOf(primary)
-                                && !ShardCopies.worksElsewhere(s.view(), primary))
-                        .isPresent());
-        return replica.isPresent()
-                && EvictionCandidates.canRunElsewhere(
-                        kubernetes, self.namespace(), replica.get().name());
     }
 
     /** A pod that was evicted can start on the same worker again while the drain pauses. The next attempt asks for it. */
@@ -234,32 +218,5 @@ record AutomaticSurvey(
         boolean othersWork =
                 others.size() >= view.quorum() && others.stream().allMatch(m -> m.reachable() && !m.failing());
         return othersWork && view.openSlots().isEmpty() && view.activeJobs().isEmpty() ? failed : Set.of();
-    }
-
-    private List<PodFacts> stopped(Situation s, Collection<PodFacts> pods) {
-        Set<Reach.Controller> controllers = Stream.concat(
-                        s.pod().stream(), s.view().all().stream().flatMap(m -> m.pod().stream()))
-                .flatMap(pod -> pod.reach().controller().stream())
-                .collect(Collectors.toSet());
-        return pods.stream()
-                .filter(pod ->
-                        s.pod().filter(own -> own.name().equals(pod.name())).isPresent()
-                                || pod.reach()
-                                        .controller()
-                                        .filter(controllers::contains)
-                                        .isPresent())
-                .filter(pod -> members.report(pod.name()).isEmpty() && isStopped(s.view(), pod))
-                .toList();
-    }
-
-    /** A server that only does not answer may be frozen or cut off, with its data in memory. A script may keep its container running. */
-    private boolean isStopped(ClusterView view, PodFacts pod) {
-        Optional<ServerException> error = members.error(pod.name());
-        boolean closedPort = error.filter(ServerException::nothingListens).isPresent();
-        boolean confirmed = (!pod.ready() && !chosen.guessed())
-                || view.ofPod(pod.name()).filter(view::down).isPresent();
-        boolean answers =
-                error.filter(e -> e.kind() != ServerException.Kind.Unreachable).isPresent();
-        return (pod.reach().started().isEmpty() && !pod.ready() && !answers) || (closedPort && confirmed);
     }
 }

@@ -234,7 +234,7 @@ public final class PodClassifier {
         PodFacts pod = answer.pod();
         boolean single =
                 isSingle(pod, all.stream().filter(a -> a.trouble().isPresent()).map(Answer::pod));
-        boolean optedIn = resource.automatic() && kubernetes.hasOptedIn(resource.namespace(), pod);
+        boolean optedIn = isProtected(resource, pod) && kubernetes.hasOptedIn(resource.namespace(), pod);
         boolean besideCluster = all.stream().anyMatch(Answer::member);
         if (pod.reach().ignored() && optedIn) {
             found.troubles().compute(pod.name(), (name, trouble) -> UnlistedPod.optedIn(trouble));
@@ -248,6 +248,16 @@ public final class PodClassifier {
         } else if (besideCluster || single) {
             found.troubles().compute(pod.name(), (name, trouble) -> UnlistedPod.alone(trouble, optedIn));
         }
+    }
+
+    /** A pod that the webhook holds gets the same answer, whoever has asked for the maintenance of its worker. */
+    private static boolean isProtected(MaintenanceRequest resource, PodFacts pod) {
+        return resource.automatic() || pod.leave().request().isPresent();
+    }
+
+    /** A manual maintenance has judged all pods before it began. An automatic maintenance begins cluster by cluster. */
+    private static boolean wasJudged(MaintenanceRequest resource, PodFacts pod) {
+        return resource.is(Fact.CLOSED) && !isProtected(resource, pod);
     }
 
     /** Sorts the silent pods by what the other servers say of them. */
@@ -264,9 +274,8 @@ public final class PodClassifier {
                 .filter(p -> !p.reach().ignored() || ofKnownCluster(p, all))
                 .toList();
         boolean complete = accountedFor(all);
-        // a manual maintenance has judged all pods before it began; an automatic one begins cluster by cluster
-        boolean judged = resource.is(Fact.CLOSED) && !resource.automatic();
         for (Answer a : silent) {
+            boolean judged = wasJudged(resource, a.pod());
             String pod = a.pod().name();
             boolean another = (a.closed() || resource.is(Fact.CLOSED)) && another(a.pod(), all);
             if (named.stream().anyMatch(a.pod()::at)
@@ -282,7 +291,7 @@ public final class PodClassifier {
                         : "servers of other pods do not answer all questions either";
                 String why = "it does not answer, and the operator cannot determine whether it is a cluster node: " + cause;
                 found.unreachable(pod, why + refusalOfAlike(a.pod(), all).orElse(a.blame()));
-            } else if (!judged && ofSilentCluster(a, all, resource.automatic())) {
+            } else if (!judged && ofSilentCluster(a, all, isProtected(resource, a.pod()))) {
                 found.unreachable(pod, "it does not answer, nor do other pods like it, so they may form a cluster" + a.blame());
             } else if (a.lost() && !judged) {
                 found.unreachable(pod, "it runs a Redis or Valkey server, but its port cannot be determined" + a.blame());
@@ -301,8 +310,8 @@ public final class PodClassifier {
         boolean missing = rows(all)
                 .filter(row -> !row.slots().isEmpty() && !answered.contains(row.id()))
                 .anyMatch(row -> all.stream().noneMatch(a -> SilentPod.names(row, a.pod())));
-        boolean judged = resource.is(Fact.CLOSED) && !resource.automatic();
         for (Answer a : silent) {
+            boolean judged = wasJudged(resource, a.pod());
             boolean server = !a.pod().reach().ignored() && all.stream().anyMatch(other -> other.member() && alike(a.pod(), other.pod()));
             if (missing && server && !judged && !a.hasNothingToLose() && found.ignored().remove(a.pod().name())) {
                 String why = "it does not answer, and it may be a primary that the other nodes name by another address";

@@ -6,9 +6,7 @@ import dev.redismaintenance.operator.memory.ServerAnswers;
 import dev.redismaintenance.operator.resource.MaintenanceRequest;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Situation;
-import dev.redismaintenance.plan.TargetNode;
 import dev.redismaintenance.plan.Trouble;
-import java.util.Optional;
 
 /** Observes a pod for the decision about its release, also if only its worker has a NodeMaintenance. */
 public record ReleaseSurvey(Kubernetes kubernetes, Observer observer, PodClassifier classifier) {
@@ -21,8 +19,7 @@ public record ReleaseSurvey(Kubernetes kubernetes, Observer observer, PodClassif
             return seen;
         }
         Trouble noNode = new Trouble(Reason.NotAClusterMember, "pod " + pod + " is no cluster node");
-        return seen.with(s.with(new TargetNode(
-                s.pod(), s.node(), Optional.of(noNode), s.subject().machine())));
+        return seen.with(s.with(s.subject().with(noNode)));
     }
 
     private boolean isIgnored(MaintenanceRequest worker, String pod, Situation s, ServerAnswers answers)

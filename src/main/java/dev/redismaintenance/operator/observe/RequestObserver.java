@@ -3,6 +3,7 @@ package dev.redismaintenance.operator.observe;
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.SlotRanges;
 import dev.redismaintenance.cluster.node.NodeReport;
+import dev.redismaintenance.cluster.pod.LeaveRequest;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.slots.Transfer;
 import dev.redismaintenance.cluster.view.ClusterView;
@@ -32,6 +33,7 @@ import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.SlotsSeen;
 import dev.redismaintenance.plan.TargetNode;
 import dev.redismaintenance.plan.Trouble;
+import dev.redismaintenance.plan.replica.ShardCopies;
 import dev.redismaintenance.server.Denied;
 import dev.redismaintenance.server.Endpoint;
 import dev.redismaintenance.server.Servers;
@@ -133,7 +135,9 @@ final class RequestObserver {
                 trouble(view, node, begun),
                 self.worker(),
                 podName.equals(self.pod()) ? records.presence(self) : Presence.HERE,
-                records.awaitsAdmission(self));
+                records.awaitsAdmission(self),
+                new StoppedPodSurvey(self.namespace(), members, chosen).of(pod, view, pods.values()),
+                movesFirst(view, node.flatMap(view::member)));
         // a single look cannot tell that slots were left, and their count may wait for a silent server
         SlotRanges ours = choice.recorded().map(r -> r.ours(view)).orElse(SlotRanges.NONE);
         SlotRanges left = sources.purpose() == Purpose.RELEASE
@@ -173,6 +177,18 @@ final class RequestObserver {
                 cluster.memory());
     }
 
+    /** The question to the scheduler's rules costs calls, and only a stalled request needs the answer. */
+    private boolean movesFirst(ClusterView view, Optional<Member> node) throws KubernetesException {
+        boolean drained = pod.flatMap(p -> p.leave().request())
+                .filter(request -> request.kind() == LeaveRequest.Kind.Drain)
+                .isPresent();
+        return drained
+                && self.stage().stalled()
+                && node.filter(replica -> ShardCopies.isOnlyBesidePrimary(view, replica))
+                        .isPresent()
+                && EvictionCandidates.canRunElsewhere(kubernetes, self.namespace(), podName);
+    }
+
     private Situation withSurveys(Situation plain, ClusterObservation cluster, List<Placement> going, boolean preflight)
             throws KubernetesException {
         boolean confirms = sources.purpose() == Purpose.RELEASE;
@@ -186,8 +202,7 @@ final class RequestObserver {
         Absences absences = sources.purpose() == Purpose.PREVIEW
                 ? new Absences(FOR_LONG)
                 : cluster.memory().absences();
-        Situation s = new AutomaticSurvey(kubernetes, self, members, chosen, forced)
-                .addTo(withAway, pods.values(), absences, now);
+        Situation s = new AutomaticSurvey(kubernetes, self, members, forced).addTo(withAway, absences, now);
         if (confirms) {
             return s;
         }

@@ -109,10 +109,7 @@ public enum DeletionCost {
 
     private static boolean isStopped(Situation s) {
         return s.pod()
-                .map(pod -> !pod.running()
-                        || s.automatic()
-                                .filter(request -> request.isStopped(pod))
-                                .isPresent())
+                .map(pod -> !pod.running() || s.subject().stopped().contains(pod))
                 .orElse(true);
     }
 

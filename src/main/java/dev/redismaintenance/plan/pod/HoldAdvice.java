@@ -2,6 +2,7 @@ package dev.redismaintenance.plan.pod;
 
 import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.node.Setting;
+import dev.redismaintenance.cluster.pod.LeaveRequest;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.plan.AutomaticRequest;
@@ -10,6 +11,7 @@ import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Hold;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Situation;
+import dev.redismaintenance.plan.StoppedPods;
 import dev.redismaintenance.plan.replica.BrokenLink;
 import java.util.Comparator;
 import java.util.List;
@@ -34,19 +36,22 @@ final class HoldAdvice {
             Set.of(Reason.WaitingForReplica, Reason.ReplicaAway, Reason.ReplicaNotJoined);
 
     private final Situation s;
-    private final AutomaticRequest request;
+    private final LeaveRequest.Kind kind;
+    private final StoppedPods stopped;
 
-    private HoldAdvice(Situation s, AutomaticRequest request) {
+    private HoldAdvice(Situation s, LeaveRequest.Kind kind) {
         this.s = s;
-        this.request = request;
+        this.kind = kind;
+        this.stopped = s.subject().stopped();
     }
 
+    /** A maintenance that the webhook has started outlasts the request on its pod. A person's maintenance may get such a request. */
     static Decision addTo(Decision decision, Situation s) {
         return s.automatic()
-                .filter(request -> request.kind().isPresent()
-                        && s.pod().isPresent()
-                        && decision.reason().hold() != Hold.NOTHING)
-                .map(request -> new HoldAdvice(s, request).addTo(decision))
+                .flatMap(AutomaticRequest::kind)
+                .or(() -> s.pod().flatMap(pod -> pod.leave().request()).map(LeaveRequest::kind))
+                .filter(kind -> s.pod().isPresent() && decision.reason().hold() != Hold.NOTHING)
+                .map(kind -> new HoldAdvice(s, kind).addTo(decision))
                 .orElse(decision);
     }
 
@@ -76,13 +81,13 @@ final class HoldAdvice {
 
     /** @param alsoByHand a pod that the update does not repair is named too */
     private Optional<String> repair(boolean alsoByHand) {
-        List<PodFacts> down = request.stopped().stream()
+        List<PodFacts> down = stopped.all().stream()
                 .filter(this::isInTheWay)
                 .sorted(Comparator.comparing((PodFacts pod) ->
                                 s.view().ofPod(pod.name()).filter(Member::voter).isEmpty())
                         .thenComparing(PodFacts::name))
                 .toList();
-        String namespace = " -n " + request.namespace();
+        String namespace = " -n " + stopped.namespace();
         return down.stream()
                 .filter(this::isSafeToUpdate)
                 .findFirst()
@@ -142,7 +147,7 @@ final class HoldAdvice {
         boolean advised = Set.of(Reason.KeyTooBig, Reason.NoEligibleReplica, Reason.InsufficientCapacity)
                 .contains(reason);
         return s.target()
-                .filter(node -> advised && request.isUpdate() && node.voter())
+                .filter(node -> advised && s.forUpdate() && node.voter())
                 .flatMap(node -> s.view().all().stream()
                         .filter(m -> m.role() == Role.PRIMARY && !m.voter() && m.available())
                         .findFirst()
@@ -157,7 +162,7 @@ final class HoldAdvice {
                 ? "all its keys are lost, because it has no volume claim"
                 : "only the data on " + String.join(" and ", pod.volumes()) + " is kept";
         return Optional.of("If the pod stops, its slots are not served until it is back, and " + data
-                        + ". To accept that: kubectl label pod " + pod.name() + " -n " + request.namespace()
+                        + ". To accept that: kubectl label pod " + pod.name() + " -n " + stopped.namespace()
                         + " redis-maintenance.dev/drainable=true")
                 .filter(text -> reason == Reason.NothingCanTakeOver);
     }
@@ -186,7 +191,7 @@ final class HoldAdvice {
             case NOTHING -> Optional.empty();
             case COPY ->
                 ReleasePlanner.updatedWithoutCopy(s)
-                        .filter(replica -> request.isUpdate())
+                        .filter(replica -> kind == LeaveRequest.Kind.Update)
                         .map(replica -> "The update takes no further replica until " + replica.name()
                                 + " has a copy of its shard");
             case PRIMARY_CRASH ->

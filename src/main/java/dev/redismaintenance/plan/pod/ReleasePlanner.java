@@ -95,12 +95,8 @@ public final class ReleasePlanner {
      * exception is a replica that its primary waits for.
      */
     private static boolean staysForPrimary(Situation s, ReleaseRequest request) {
-        boolean awaited = s.automatic()
-                .filter(automatic ->
-                        s.node().filter(automatic.moving()::contains).isPresent())
-                .isPresent();
         return request.is(LeaveRequest.Kind.Drain)
-                && !awaited
+                && !s.subject().movesFirst()
                 && s.pod().flatMap(PodFacts::kubernetesNode).stream()
                         .flatMap(worker -> s.view().onMachine(worker).stream())
                         .flatMap(id -> s.view().member(id).stream())

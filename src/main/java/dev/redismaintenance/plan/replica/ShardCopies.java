@@ -11,6 +11,15 @@ import java.util.List;
 public final class ShardCopies {
     private ShardCopies() {}
 
+    /** Returns whether the node is a replica on the worker of its primary, whose shard has no working copy on another worker. */
+    public static boolean isOnlyBesidePrimary(ClusterView view, Member node) {
+        return !node.voter()
+                && view.primaryOf(node.id())
+                        .filter(primary ->
+                                primary.voter() && node.onMachineOf(primary) && !worksElsewhere(view, primary))
+                        .isPresent();
+    }
+
     /** Returns its replicas, and the silent nodes whose shard the others no longer know. */
     public static List<Member> of(ClusterView view, Member primary) {
         return view.all().stream()

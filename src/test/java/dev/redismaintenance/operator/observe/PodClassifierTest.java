@@ -13,7 +13,9 @@ import dev.redismaintenance.cluster.SlotRanges;
 import dev.redismaintenance.cluster.node.NodeReport;
 import dev.redismaintenance.cluster.node.NodeRow;
 import dev.redismaintenance.cluster.node.Replication;
+import dev.redismaintenance.cluster.pod.DisruptionApproval;
 import dev.redismaintenance.cluster.pod.InServiceGate;
+import dev.redismaintenance.cluster.pod.LeaveRequest;
 import dev.redismaintenance.cluster.pod.Listening;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.pod.Reach;
@@ -30,6 +32,7 @@ import io.fabric8.kubernetes.api.model.ObjectMeta;
 import java.lang.reflect.Proxy;
 import java.net.ConnectException;
 import java.net.SocketException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -159,6 +162,45 @@ class PodClassifierTest {
                 automatic.endsWith(
                         "remove the annotation redis-maintenance.dev/automatic from the pod and its StatefulSet"),
                 automatic);
+    }
+
+    @Test
+    void the_annotation_ignore_frees_no_pod_that_the_webhook_holds_under_the_maintenance_of_a_person()
+            throws Exception {
+        pods.add(pod("b-0", "10.0.0.8", NODE, "b", RUNS));
+        locked.add("10.0.0.8:6379");
+        annotate("b-0");
+        assertEquals(List.of("b-0"), found(null).ignored());
+
+        pods.replaceAll(PodClassifierTest::askedToLeave);
+
+        assertEquals(Set.of("b-0"), found(null).troubles().keySet());
+    }
+
+    private static PodFacts askedToLeave(PodFacts p) {
+        DisruptionApproval asked = new DisruptionApproval(
+                Optional.of(new LeaveRequest(LeaveRequest.Kind.Drain, Instant.EPOCH)),
+                DisruptionApproval.NONE.label(),
+                Optional.empty());
+        return new PodFacts(
+                p.name(),
+                p.uid(),
+                p.ip(),
+                p.kubernetesNode(),
+                p.zone(),
+                false,
+                true,
+                true,
+                false,
+                List.of(),
+                Optional.empty(),
+                0,
+                Optional.empty(),
+                p.inService(),
+                p.reach(),
+                Optional.empty(),
+                List.of(),
+                asked);
     }
 
     @Test

@@ -1,11 +1,18 @@
 package dev.redismaintenance.operator.simulation;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.redismaintenance.cluster.Role;
+import dev.redismaintenance.memory.Topology;
 import dev.redismaintenance.operator.simulation.world.Activities;
+import dev.redismaintenance.operator.simulation.world.Owner;
 import dev.redismaintenance.operator.simulation.world.SharedNamespace;
 import dev.redismaintenance.operator.simulation.world.WatchedCluster;
+import dev.redismaintenance.operator.simulation.world.Workloads;
+import dev.redismaintenance.operator.simulation.world.Workloads.Crash;
+import dev.redismaintenance.operator.simulation.world.Workloads.Template;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -43,6 +50,64 @@ class AnyRequestTest {
                 () -> namespace.pods.exists("cache-5")
                         && cache.servers.primaryOf("cache-5").equals(Optional.of("cache-2"))
                         && cache.servers.inSync("cache-5"));
+    }
+
+    private static void drain(SharedNamespace namespace, String worker, boolean withMaintenanceOfPerson) {
+        if (withMaintenanceOfPerson) {
+            namespace.kubernetes.apply("mine", null, spec -> spec.setNodeName(worker));
+        }
+        namespace.start(new Activities(namespace).drain(worker));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_stalled_replica_leaves_the_worker_of_its_primary_if_the_shard_has_no_other_copy(boolean byPerson) {
+        SharedNamespace shared =
+                new SharedNamespace(Topology.of(List.of(2, 1, 1), 0).onMachine("worker-0", "cache-3"));
+        WatchedCluster cluster = shared.cluster("cache");
+        cluster.topology.pods().forEach(pod -> cluster.servers.memory(pod, 64 << 20, 65 << 20));
+        drain(shared, "worker-0", byPerson);
+        shared.within(
+                10,
+                "the maintenance of the replica",
+                () -> shared.kubernetes.names().stream().anyMatch(name -> name.endsWith("cache-3")));
+
+        new Owner(cluster).delNode("cache-6");
+
+        shared.within(200, "the worker is empty", () -> shared.on("worker-0").isEmpty());
+        assertFalse(cluster.slotsMoved());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void an_update_replaces_the_stopped_server_of_a_failed_shard_whose_container_still_runs(boolean byPerson) {
+        Workloads workloads = new Workloads(namespace);
+        Workloads.StatefulSet set = workloads.add(cache, Template.PLAIN);
+        List.of("cache-2", "cache-5").forEach(pod -> workloads.crash(pod, Crash.CONTAINER_STAYS));
+        namespace.seconds(20);
+        if (byPerson) {
+            namespace.kubernetes.apply("mine", "cache-5", spec -> {});
+        }
+
+        set.apply(Template.PLAIN.next(Optional.empty(), true));
+
+        namespace.within(60, "the cured server", () -> cache.servers.up("cache-5"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void the_hold_of_a_last_copy_names_the_crashed_replica_and_the_cost_of_a_deletion(boolean byPerson) {
+        Workloads workloads = new Workloads(namespace);
+        workloads.add(cache, Template.PLAIN);
+        cache.topology.pods().forEach(pod -> cache.servers.memory(pod, 64 << 20, 65 << 20));
+        workloads.crash("cache-3", Crash.CONTAINER_ENDS);
+
+        drain(namespace, "worker-0", byPerson);
+        namespace.seconds(170);
+
+        String refusal = namespace.takeRefusals().get("cache-0");
+        assertTrue(refusal.contains("kubectl describe pod cache-3 -n cache"), refusal);
+        assertTrue(refusal.contains("Do not delete pod cache-0"), refusal);
     }
 
     @Test
