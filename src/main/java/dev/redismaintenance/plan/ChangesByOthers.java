@@ -62,6 +62,12 @@ public record ChangesByOthers(
                 .flatMap(node -> run(node, Standing.REMOVED));
     }
 
+    /** Returns the run of a node after {@code CLUSTER REPLICATE}. Once its pod has restarted, the servers may seem to have moved it. */
+    public static Optional<ServerRun> runMoved(Situation s) {
+        return of(s).flatMap(changes -> s.target().filter(changes::isInOtherShard))
+                .flatMap(node -> run(node, Standing.MOVED));
+    }
+
     private static Optional<ChangesByOthers> of(Situation s) {
         return s.recorded()
                 .filter(recorded -> recorded.thisActivation() && !recorded.isNamed())
@@ -89,8 +95,15 @@ public record ChangesByOthers(
         if (!node.isolated()) {
             return isForgotten(view, node) && isSameRun(node);
         }
-        boolean wasRemoved = runs.stream().anyMatch(seen -> seen.standing() == Standing.REMOVED);
-        return wasRemoved || wasResetHard(node) || (isRecorded(node) && !hasStartedEmpty(node) && !wasDetached(node));
+        return wasSeen(Standing.REMOVED) || wasResetHard(node) || (isRecorded(node) && !hasStartedEmpty(node) && !wasDetached(node));
+    }
+
+    private boolean wasSeen(Standing standing) {
+        return runs.stream().anyMatch(seen -> seen.standing() == standing);
+    }
+
+    private boolean isInOtherShard(Member node) {
+        return node.role() == Role.REPLICA && view.agreed() && hasOtherRole(node);
     }
 
     private boolean wasResetHard(Member node) {
@@ -127,12 +140,13 @@ public record ChangesByOthers(
             return wasResetHard(node) || (wasNoPrimary && !shard.isEmpty() && !mayBeEmptied());
         }
         Optional<SlotRanges> served = served(node).filter(slots -> !shard.isEmpty());
+        boolean noRestartHasMovedIt = isSameRun(node) || wasSeen(Standing.MOVED);
         if (recorded.slotsMoved()) {
-            return isSameRun(node)
+            return noRestartHasMovedIt
                     && served.filter(slots -> !slots.minus(shard).isEmpty()).isPresent();
         }
         return served.filter(slots -> !slots.intersects(shard)).isPresent()
-                && (isSameRun(node)
+                && (noRestartHasMovedIt
                         || wasResetHard(node)
                         || !recorded.predecessors().isEmpty()
                         || !(mayHaveFollowedSpare(node) || wasSecondReplica(node)));
@@ -168,9 +182,8 @@ public record ChangesByOthers(
                 .filter(id -> !id.equals(node.id()))
                 .anyMatch(id ->
                         recorded.loans().stream().anyMatch(loan -> loan.spare().equals(id))
-                                || own.filter(later -> mayBeSpareOfOthers(id)
-                                                || later.primary().equals(Optional.of(id)))
-                                        .isPresent());
+                                || mayBeSpareOfOthers(id)
+                                || own.flatMap(Position::primary).equals(Optional.of(id)));
     }
 
     /** Another maintenance has changed this node. It is no spare if it has handed over another shard, or has taken that shard over. */

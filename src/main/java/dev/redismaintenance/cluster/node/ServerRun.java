@@ -8,7 +8,13 @@ public record ServerRun(NodeId node, String runId, Standing standing) {
     public enum Standing {
         PRIMARY,
         REPLICA,
+        /** Somebody had made it a replica of another shard. */
+        MOVED,
         /** It knew no other node, and the others had forgotten it. */
         REMOVED
+    }
+
+    public boolean isInPlace() {
+        return standing == Standing.PRIMARY || standing == Standing.REPLICA;
     }
 }

@@ -25,10 +25,10 @@ record RunRecorder(Kubernetes kubernetes) {
                                 .filter(pod -> !pod.terminating()
                                         && pod.leave().request().isEmpty())
                                 .isPresent();
-        boolean wasRemoved = noted.filter(seen -> seen.standing() == ServerRun.Standing.REMOVED)
-                .isPresent();
+        boolean wasChanged = noted.filter(seen -> !seen.isInPlace()).isPresent();
         Optional<ServerRun> run = ChangesByOthers.runRemoved(s)
-                .or(() -> rests || wasRemoved ? ChangesByOthers.runInPlace(s) : Optional.empty())
+                .or(() -> ChangesByOthers.runMoved(s))
+                .or(() -> rests || wasChanged ? ChangesByOthers.runInPlace(s) : Optional.empty())
                 .filter(seen -> !r.request().dryRun());
         if (run.isEmpty() || run.equals(noted) || r.lease().take(r.name()).isPresent()) {
             return;

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 public final class RunNotes {
     public static final String ANNOTATION = "redis-maintenance.dev/server-run";
 
-    private static final Pattern FORM = Pattern.compile("([0-9a-f]{40})/(\\w+)/(PRIMARY|REPLICA|REMOVED)");
+    private static final Pattern FORM = Pattern.compile("([0-9a-f]{40})/(\\w+)/(PRIMARY|REPLICA|MOVED|REMOVED)");
 
     private RunNotes() {}
 

@@ -108,6 +108,9 @@ class OperatorPropertyTest {
             1_300_113L, // a failed primary returned as a replica, lost its disk, and was restored as an empty node
             1_300_896L, // a spare was recorded with a former primary of its own shard, and ended empty
             1_300_106L, // two simulated templates had one revision
+            1_000_454L, // the owner moved a replica to another shard, and it was sent back after its restart
+            1_300_628L, // the same, beside an empty node
+            990_656L, // a former primary followed the spare of another maintenance into its home shard, and stayed there
             1_200_271L // a drain and an update asked in turns, and every second refusal named no cause
             );
 
