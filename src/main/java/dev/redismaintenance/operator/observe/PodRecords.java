@@ -182,11 +182,15 @@ public final class PodRecords {
         return !serves && presence(m, snapshot, record) == Presence.HERE;
     }
 
-    /** Returns the requests of the snapshot that still exist. Earlier versions noted a joined snapshot only at the request. */
+    /**
+     * Returns the requests of the snapshot that still exist. Earlier versions noted a joined snapshot only at the request. A request that
+     * has left the snapshot to another request takes it back if that request disappears.
+     */
     private List<PodRecord.Entry> requests(Snapshot snapshot) {
+        boolean unused = snapshot.record().requests().stream().noneMatch(entry -> byUid.containsKey(entry.uid()));
         Stream<PodRecord.Entry> joined = all.stream()
                 .filter(m -> !snapshot.isFor(m.uid())
-                        && (m.wants() || snapshot.record().requests().isEmpty()))
+                        && (m.wants() || unused))
                 .filter(m -> m.wants() || !m.spec().getSnapshotName().equals(snapshot.name()))
                 .filter(m -> m.snapshot().equals(Optional.of(snapshot.name())))
                 .map(m -> PodRecord.Entry.on(
