@@ -95,7 +95,9 @@ public record ChangesByOthers(
         if (!node.isolated()) {
             return isForgotten(view, node) && isSameRun(node);
         }
-        return wasSeen(Standing.REMOVED) || wasResetHard(node) || (isRecorded(node) && !hasStartedEmpty(node) && !wasDetached(node));
+        return wasSeen(Standing.REMOVED)
+                || wasResetHard(node)
+                || (isRecorded(node) && !hasStartedEmpty(node) && !wasDetached(node));
     }
 
     private boolean wasSeen(Standing standing) {

@@ -189,8 +189,7 @@ public final class PodRecords {
     private List<PodRecord.Entry> requests(Snapshot snapshot) {
         boolean unused = snapshot.record().requests().stream().noneMatch(entry -> byUid.containsKey(entry.uid()));
         Stream<PodRecord.Entry> joined = all.stream()
-                .filter(m -> !snapshot.isFor(m.uid())
-                        && (m.wants() || unused))
+                .filter(m -> !snapshot.isFor(m.uid()) && (m.wants() || unused))
                 .filter(m -> m.wants() || !m.spec().getSnapshotName().equals(snapshot.name()))
                 .filter(m -> m.snapshot().equals(Optional.of(snapshot.name())))
                 .map(m -> PodRecord.Entry.on(

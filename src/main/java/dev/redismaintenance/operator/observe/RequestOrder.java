@@ -150,10 +150,15 @@ public final class RequestOrder {
                         .isPresent();
         return own.automatic()
                 && m.automatic()
-                && m.stage() != Stage.POSTPONED
+                && !isPostponed(m)
                 && !(records.isAway(m) && (own.isUpdate() || serves))
                 && !stuck
                 && (!m.wants() || isAwaited(m));
+    }
+
+    /** A pod whose slots return last stays in maintenance while its worker waits, for example to be uncordoned. */
+    private static boolean isPostponed(MaintenanceRequest m) {
+        return m.stage() == Stage.POSTPONED || (m.wants() && m.root().stage() == Stage.POSTPONED);
     }
 
     /** When the wait for a pod is over, the safety checks count the pod as down. */

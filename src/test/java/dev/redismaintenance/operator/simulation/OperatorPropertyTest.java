@@ -110,8 +110,10 @@ class OperatorPropertyTest {
             1_300_106L, // two simulated templates had one revision
             1_000_454L, // the owner moved a replica to another shard, and it was sent back after its restart
             1_300_628L, // the same, beside an empty node
-            990_656L, // a former primary followed the spare of another maintenance into its home shard, and stayed there
+            990_656L, // a former primary followed the spare of another maintenance into its home shard, and stayed
+            // there
             1_000_658L, // a request left its snapshot to a request that only a stale cache still listed
+            1_100_209L, // an update waited for a pod whose worker had to be uncordoned before its return
             1_200_271L // a drain and an update asked in turns, and every second refusal named no cause
             );
 
