@@ -241,8 +241,10 @@ public record Placement(NodeId node, String podName, String activation, String t
         return moved;
     }
 
+    /** A pod that starts on old files has an earlier ID, which the cluster may have listed as a dead node. */
     private Map<NodeId, Position> renamed(Map<NodeId, Position> all, NodeId successor) {
-        return all.values().stream().map(p -> p.succeeded(node, successor)).collect(Collectors.toMap(Position::id, p -> p, (a, b) -> b));
+        return all.values().stream().filter(p -> p.id().equals(node) || !p.id().equals(successor))
+                .map(p -> p.succeeded(node, successor)).collect(Collectors.toMap(Position::id, p -> p));
     }
 
     public Placement withSettings(Map<NodeId, Map<String, String>> others) {

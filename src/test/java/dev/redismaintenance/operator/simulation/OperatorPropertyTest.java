@@ -114,6 +114,7 @@ class OperatorPropertyTest {
             // there
             1_000_658L, // a request left its snapshot to a request that only a stale cache still listed
             1_100_209L, // an update waited for a pod whose worker had to be uncordoned before its return
+            1_400_803L, // a pod on old files had the ID of a dead node, and got that node's position in some JVMs
             1_200_271L // a drain and an update asked in turns, and every second refusal named no cause
             );
 
