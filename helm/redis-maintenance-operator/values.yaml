@@ -26,6 +26,9 @@ automatic:
     # Whether a webhook holds evictions and rolling updates until the pod serves nothing. It needs `automatic.enabled`, and never sees
     # `kube-system` or the operator's own namespace. A cordon alone then starts nothing.
     enabled: false
+    # Whether the deletion of a primary, and a resize that restarts it, waits for a failover. It waits ten seconds at most, and never
+    # fails because of the operator.
+    delayDeletions: true
     # For how many seconds an eviction counts that nobody repeats. After that, the cluster is restored.
     requestSeconds: 360
     # Whose pods stay while the webhook does not answer. `Held`: those of a cluster from its first refused eviction or update, or the
@@ -39,7 +42,7 @@ automatic:
     namespaceSelector: {}
     # Limits the webhook to requests that meet all of these, as `{name: caches, expression: "request.name.startsWith('cache-')"}`.
     matchConditions: []
-    # How long the API server waits for an answer.
+    # How long the API server waits for the answer to an eviction or an update.
     timeoutSeconds: 3
     # Who may reach its port, as `from` in a NetworkPolicy. Empty: everyone, because the API server's addresses differ between clusters.
     ingressFrom: []

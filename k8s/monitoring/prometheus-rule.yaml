@@ -59,7 +59,7 @@ spec:
           for: 10m
           labels: { severity: warning }
           annotations:
-            summary: "Cluster {{ $labels.namespace }}/{{ $labels.protected_cluster }} has the annotation, but a drain would stop it without a handover."
+            summary: "Cluster {{ $labels.namespace }}/{{ $labels.protected_cluster }} has or had the annotation, but a drain would stop it without a handover."
             runbook: docs/troubleshooting.md#clusternotprotected
         - alert: ClusterNotDrainable
           # a maintenance has alerts of its own

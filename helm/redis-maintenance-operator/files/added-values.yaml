@@ -7,6 +7,7 @@ automatic:
   removalTaints: []
   webhook:
     enabled: false
+    delayDeletions: true
     requestSeconds: 360
     failClosed: Held
     failurePolicy: Ignore

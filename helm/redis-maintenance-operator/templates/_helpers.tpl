@@ -174,3 +174,20 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
 {{- define "rmo.webhookConfiguration" -}}
 {{- include "rmo.fullname" . }}-webhook{{ if .Values.watchNamespaces }}-{{ .Release.Namespace }}{{ end }}
 {{- end -}}
+
+{{/* The namespaceSelector of both webhooks. */}}
+{{- define "rmo.webhookNamespaces" -}}
+{{- $selector := .Values.automatic.webhook.namespaceSelector -}}
+matchExpressions:
+  - { key: kubernetes.io/metadata.name, operator: NotIn, values: {{ list "kube-system" .Release.Namespace | uniq | toJson }} }
+  {{- with .Values.watchNamespaces }}
+  - { key: kubernetes.io/metadata.name, operator: In, values: {{ toJson . }} }
+  {{- end }}
+  {{- with $selector.matchExpressions }}
+  {{- toYaml . | nindent 2 }}
+  {{- end }}
+{{- with $selector.matchLabels }}
+matchLabels:
+  {{- toYaml . | nindent 2 }}
+{{- end }}
+{{- end }}

@@ -26,18 +26,18 @@ spec:
     - name: the-operator
       expression: "request.userInfo.username.endsWith(':{{ include "rmo.serviceAccount" . }}')"
   variables:
-    - { name: new, expression: "dyn(object).webhooks[0]" }
-    - { name: old, expression: "dyn(oldObject).webhooks[0]" }
+    - { name: new, expression: "has(object.webhooks) ? dyn(object).webhooks : []" }
+    - { name: old, expression: "dyn(oldObject).webhooks" }
   validations:
     - expression: >-
-        has(object.webhooks) && size(object.webhooks) == 1 && size(oldObject.webhooks) == 1
-        && has(variables.new.clientConfig.service) && [
+        size(variables.new) == size(variables.old) && size(variables.new) <= 2
+        && [0, 1].all(i, i >= size(variables.new) || (has(variables.new[i].clientConfig.service) && [
         [dyn(object).metadata, dyn(oldObject).metadata, dyn(['managedFields', 'generation', 'resourceVersion'])],
-        [variables.new, variables.old, dyn(['clientConfig'])],
-        [variables.new.clientConfig, variables.old.clientConfig, dyn(['caBundle', 'service'])],
-        [variables.new.clientConfig.service, variables.old.clientConfig.service, dyn(['path'])]
+        [variables.new[i], variables.old[i], dyn(['clientConfig'])],
+        [variables.new[i].clientConfig, variables.old[i].clientConfig, dyn(['caBundle', 'service'])],
+        [variables.new[i].clientConfig.service, variables.old[i].clientConfig.service, dyn(['path'])]
         ].all(part, part[0].all(key, key in part[2] || (key in part[1] && part[0][key] == part[1][key]))
-        && part[1].all(key, key in part[2] || key in part[0]))
+        && part[1].all(key, key in part[2] || key in part[0]))))
       reason: Forbidden
       message: "the operator may only change caBundle and service.path of its webhook"
 ---

@@ -53,6 +53,44 @@ webhooks:
           request.dryRun || !(request.userInfo.username.endsWith(':redis-maintenance-operator')
           && authorizer.group('admissionregistration.k8s.io').resource('validatingwebhookconfigurations')
           .name('redis-maintenance-operator-webhook').check('patch').allowed())
+  # It only delays, and always fails open: programs that delete pods do not expect an error.
+  - name: deletions.redis-maintenance.dev
+    admissionReviewVersions: [v1]
+    sideEffects: NoneOnDryRun
+    failurePolicy: Ignore
+    timeoutSeconds: 9
+    matchPolicy: Equivalent
+    objectSelector: {}
+    clientConfig:
+      service: { name: redis-maintenance-operator-webhook, namespace: redis-maintenance, port: 443 }
+    rules:
+      - { apiGroups: [""], apiVersions: [v1], operations: [DELETE], resources: [pods], scope: Namespaced }
+      - { apiGroups: [""], apiVersions: [v1], operations: [UPDATE], resources: [pods/resize], scope: Namespaced }
+    namespaceSelector:
+      matchExpressions:
+        - { key: kubernetes.io/metadata.name, operator: NotIn, values: [kube-system, redis-maintenance] }
+    matchConditions:
+      # The StatefulSet controller has the first webhook. The other controllers remove pods whose namespace, owner or worker is gone.
+      # The deletion of a collection has no name. Its pods share one time limit, which the delays could exceed.
+      - name: redis-maintenance.dev/graceful-deletion-or-restarting-resize
+        expression: >-
+          !request.dryRun && has(request.name) && (request.operation == 'DELETE'
+          ? !has(request.options.gracePeriodSeconds) || request.options.gracePeriodSeconds != 0
+          || oldObject.spec.terminationGracePeriodSeconds == 0
+          : object.spec.containers.exists(c, has(c.resizePolicy) && c.resizePolicy.exists(p, p.restartPolicy == 'RestartContainer')))
+          && !request.userInfo.username.startsWith('system:node:') && !request.userInfo.username.matches(
+          '^system:serviceaccount:kube-system:((statefulset|namespace)-controller|(generic|pod)-garbage-collector)$')
+          && !(request.userInfo.username.endsWith(':redis-maintenance-operator')
+          && authorizer.group('admissionregistration.k8s.io').resource('validatingwebhookconfigurations')
+          .name('redis-maintenance-operator-webhook').check('patch').allowed())
+      - name: redis-maintenance.dev/running-server
+        expression: >-
+          !has(oldObject.metadata.deletionTimestamp) && has(oldObject.status.podIP) && oldObject.status.phase in ['Pending', 'Running']
+          && ((has(oldObject.metadata.annotations) && 'redis-maintenance.dev/automatic' in oldObject.metadata.annotations)
+          || oldObject.spec.containers.exists(c, c.image.matches('(redis|valkey)[^/]*$')
+          || (has(c.ports) && c.ports.exists(p, p.containerPort == 6379 || (has(p.name) && p.name.matches('redis|valkey'))))
+          || (has(c.command) && c.command.exists(word, word.matches('(redis|valkey)-server')))
+          || (has(c.args) && c.args.exists(word, word.matches('(redis|valkey)-server')))))
 ---
 # The operator lists here the pods that must stay if a call fails. It has no key webhooks here, so that an upgrade keeps the contents.
 apiVersion: admissionregistration.k8s.io/v1

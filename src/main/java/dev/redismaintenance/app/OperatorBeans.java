@@ -9,7 +9,10 @@ import dev.redismaintenance.kubernetes.client.Fabric8Kubernetes;
 import dev.redismaintenance.kubernetes.watch.Informers;
 import dev.redismaintenance.operator.drains.AdmissionChecks;
 import dev.redismaintenance.operator.drains.AutomaticDrains;
+import dev.redismaintenance.operator.drains.DeletionCheck;
+import dev.redismaintenance.operator.drains.DeletionDelay;
 import dev.redismaintenance.operator.drains.DisruptionPolicy;
+import dev.redismaintenance.operator.drains.DisruptionRouter;
 import dev.redismaintenance.operator.drains.DrainCheckSchedule;
 import dev.redismaintenance.operator.drains.DrainLoop;
 import dev.redismaintenance.operator.drains.DrainSettings;
@@ -181,9 +184,11 @@ final class OperatorBeans {
         DrainSource source = drainSource(informers, config);
         LeaveRequestRecorder requests = new LeaveRequestRecorder(kubernetes, source.freshWorkers(client),
                 Executors.newSingleThreadExecutor(DaemonThreads.named("leave-request")), schedule::checkSoon, clock);
-        return new PodProtection(source, kubernetes, loop.memory(), requests,
-                loop.releases()::objection,
-                new AdmissionChecks(Executors.newFixedThreadPool(RELEASE_CHECKS, DaemonThreads.named("release-check")), clock), clock);
+        ExecutorService checks = Executors.newFixedThreadPool(RELEASE_CHECKS, DaemonThreads.named("release-check"));
+        return new DisruptionRouter(source,
+                new PodProtection(source, kubernetes, loop.memory(), requests, loop.releases()::objection,
+                        new AdmissionChecks(checks, clock), clock),
+                new DeletionDelay(new DeletionCheck(source, kubernetes, loop.shards(), requests, clock), checks, clock));
     }
 
     /**

@@ -1,6 +1,7 @@
 package dev.redismaintenance.kubernetes;
 
 import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.pod.ScaleDown;
 import java.util.Optional;
 
 /** What the webhook needs to know. Every answer comes from a cache, also while the API server cannot be reached. */
@@ -18,6 +19,12 @@ public interface ProtectedPods {
     default boolean wouldHold(String namespace, PodFacts pod) {
         return find(namespace, pod.name()).isPresent() && isKept(namespace, pod);
     }
+
+    /** Returns how the StatefulSet of the pod removes it for good, if it does. */
+    Optional<ScaleDown> scaleDown(String namespace, String pod);
+
+    /** Returns the cause if the last check has found that a drain of the pod's worker would not end. */
+    Optional<String> whyNotDrainable(String namespace, PodFacts pod);
 
     /** Returns whether the Kubernetes Node is cordoned or marked for removal. */
     boolean isLeaving(String kubernetesNode);

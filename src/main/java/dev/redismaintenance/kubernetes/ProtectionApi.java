@@ -4,12 +4,15 @@ import dev.redismaintenance.api.ProtectedClusterStatus;
 import java.util.List;
 import java.util.Set;
 
-/** What the check of protected clusters reads and writes, beside {@link Kubernetes}. The first three methods read only caches. */
+/** What the check of protected clusters reads and writes, beside {@link Kubernetes}. The first four methods read only caches. */
 public interface ProtectionApi {
     /** Returns the namespaces with workloads that have opted in, or with reports. One whose reports cannot be watched is left out. */
     Set<String> namespaces();
 
     List<OptedInWorkload> workloads(String namespace);
+
+    /** Returns the reported workloads that have lost their annotation, and still run. */
+    List<OptedInWorkload> formerWorkloads(String namespace);
 
     List<StoredReport> reports(String namespace);
 

@@ -1,5 +1,6 @@
 package dev.redismaintenance.kubernetes;
 
+import dev.redismaintenance.api.ConditionStatus;
 import dev.redismaintenance.api.ProtectedCluster;
 import dev.redismaintenance.api.ProtectedClusterStatus;
 import java.util.List;
@@ -17,6 +18,19 @@ public record StoredReport(String name, String version, Optional<ProtectedCluste
                 resource.getMetadata().getName(),
                 resource.getMetadata().getResourceVersion(),
                 Optional.ofNullable(resource.getStatus()));
+    }
+
+    /** The status lists the held workers first. So a worker that it has left out may be held only if all listed workers are. */
+    public Optional<String> whyNotDrainable(String worker) {
+        List<ProtectedClusterStatus.Worker> listed = status.map(ProtectedClusterStatus::workers).orElse(List.of());
+        boolean mayBeOmitted = status.map(ProtectedClusterStatus::omittedWorkers).isPresent()
+                && listed.stream().allMatch(one -> one.drainable() == ConditionStatus.False);
+        return listed.stream()
+                .filter(one -> one.name().equals(worker))
+                .findFirst()
+                .or(() -> listed.stream().filter(any -> mayBeOmitted).findFirst())
+                .filter(one -> one.drainable() == ConditionStatus.False)
+                .map(ProtectedClusterStatus.Worker::message);
     }
 
     public List<ProtectedClusterStatus.Workload> workloads() {

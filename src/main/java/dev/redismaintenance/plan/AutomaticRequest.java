@@ -17,6 +17,7 @@ import java.util.Set;
  * @param moving the replicas of the pod's shard that share their primary's worker, and that the drain is about to move to another one
  * @param unjoined the empty servers that run outside the cluster, while it misses a copy of the pod's shard
  * @param copy whether the pod's eviction needs and justifies a copy
+ * @param deletion present if the request waits only for a failover
  */
 public record AutomaticRequest(
         Optional<LeaveRequest.Kind> kind,
@@ -25,7 +26,8 @@ public record AutomaticRequest(
         Set<NodeId> failedShards,
         Set<NodeId> moving,
         List<Member> unjoined,
-        CopyNeed copy) {
+        CopyNeed copy,
+        Optional<PendingDeletion> deletion) {
 
     public boolean isUpdate() {
         return kind.equals(Optional.of(LeaveRequest.Kind.Update));

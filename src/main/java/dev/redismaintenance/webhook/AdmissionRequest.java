@@ -15,12 +15,21 @@ import java.util.function.Predicate;
 /**
  * The fields of an AdmissionReview that the webhook needs. The review of a deletion holds the whole pod, so the rest is skipped unread.
  *
- * @param fields the values by their JSON pointers
+ * @param fields    the values by their JSON pointers
+ * @param restarted the containers that a resize restarts
  */
-record AdmissionRequest(Map<String, String> fields) {
+record AdmissionRequest(Map<String, String> fields, Set<String> restarted) {
     static final String API_VERSION = "admission.k8s.io/v1";
 
     private static final String STATEFULSET_CONTROLLER = "system:serviceaccount:kube-system:statefulset-controller";
+    private static final String KUBELET = "system:node:";
+
+    /** These remove pods whose namespace, owner or worker is gone. */
+    private static final Set<String> COLLECTORS = Set.of(
+            "system:serviceaccount:kube-system:namespace-controller",
+            "system:serviceaccount:kube-system:generic-garbage-collector",
+            "system:serviceaccount:kube-system:pod-garbage-collector");
+
     private static final JsonFactory JSON = new JsonFactory();
     private static final String VERSION = "/apiVersion";
     private static final String UID = "/request/uid";
@@ -37,6 +46,8 @@ record AdmissionRequest(Map<String, String> fields) {
 
     private static final String EVICTED_UID = "/request/object/deleteOptions/preconditions/uid";
     private static final String DELETED_UID = "/request/oldObject/metadata/uid";
+    private static final String GRACE_PERIOD = "/request/options/gracePeriodSeconds";
+    private static final String USUAL_GRACE_PERIOD = "/request/oldObject/spec/terminationGracePeriodSeconds";
     private static final String DELETED_DRAINABLE =
             "/request/oldObject/metadata/labels/" + MarkText.DRAINABLE.replace("/", "~1");
     private static final Set<String> NEEDED = Set.of(
@@ -53,6 +64,8 @@ record AdmissionRequest(Map<String, String> fields) {
             EVICTION_DRY_RUN,
             EVICTED_UID,
             DELETED_UID,
+            GRACE_PERIOD,
+            USUAL_GRACE_PERIOD,
             DELETED_DRAINABLE);
 
     /** @throws IOException if the body is no AdmissionReview of version 1 */
@@ -67,7 +80,8 @@ record AdmissionRequest(Map<String, String> fields) {
                 }
             }
         }
-        AdmissionRequest request = new AdmissionRequest(Map.copyOf(fields));
+        AdmissionRequest request = new AdmissionRequest(Map.copyOf(fields),
+                "resize".equals(fields.get(SUBRESOURCE)) ? ResizeReader.restartedContainers(body) : Set.of());
         if (!request.text(VERSION).equals(API_VERSION) || request.uid().isEmpty()) {
             throw new IOException("apiVersion or request.uid is wrong or missing");
         }
@@ -88,8 +102,9 @@ record AdmissionRequest(Map<String, String> fields) {
     }
 
     /**
-     * Returns the disruption, or empty for a request that is never held. The configuration has the same exemptions; they are repeated
-     * here, so that a changed configuration cannot hold people, kubelets or the operator's own pods.
+     * Returns the disruption, or empty for a request that never waits. The configuration has the same exemptions; they are repeated
+     * here, so that a changed configuration cannot delay forced deletions, kubelets or the operator's own pods. The deletion of a
+     * collection has no name.
      */
     Optional<Disruption> disruption(String ownNamespace) {
         boolean pod = text(GROUP).isEmpty()
@@ -98,13 +113,23 @@ record AdmissionRequest(Map<String, String> fields) {
         if (!pod || text(NAMESPACE).equals(ownNamespace) || text(NAMESPACE).equals("kube-system")) {
             return Optional.empty();
         }
+        boolean operator = text(USER).startsWith("system:serviceaccount:" + ownNamespace + ":");
         if (is("CREATE", "eviction")) {
-            return Optional.of(of(Disruption.Kind.EVICTION, EVICTED_UID));
+            boolean probe = operator && text(DRY_RUN).equals("true");
+            return Optional.of(of(probe ? Disruption.Kind.PROBE : Disruption.Kind.EVICTION, EVICTED_UID));
         }
         if (is("DELETE", "") && text(USER).equals(STATEFULSET_CONTROLLER)) {
             return Optional.of(of(Disruption.Kind.CONTROLLER_DELETION, DELETED_UID));
         }
-        return Optional.empty();
+        if (is("DELETE", "") && !isForced() && !text(USER).startsWith(KUBELET) && !COLLECTORS.contains(text(USER))) {
+            return Optional.of(of(Disruption.Kind.DELETION, DELETED_UID));
+        }
+        return Optional.of(of(Disruption.Kind.RESIZE, DELETED_UID)).filter(resize -> is("UPDATE", "resize") && !restarted.isEmpty());
+    }
+
+    /** The API server fills in the pod's own grace period before it calls the webhook ({@code BeforeDelete}). */
+    private boolean isForced() {
+        return text(GRACE_PERIOD).equals("0") && !text(USUAL_GRACE_PERIOD).equals("0");
     }
 
     private boolean is(String operation, String subresource) {
@@ -115,7 +140,7 @@ record AdmissionRequest(Map<String, String> fields) {
         boolean dryRun = text(DRY_RUN).equals("true") || fields.containsKey(EVICTION_DRY_RUN);
         Optional<String> podUid = Optional.of(text(uidField)).filter(value -> !value.isEmpty());
         boolean drainable = text(DELETED_DRAINABLE).equals("true");
-        return new Disruption(text(NAMESPACE), text(NAME), podUid, kind, dryRun, drainable);
+        return new Disruption(text(NAMESPACE), text(NAME), podUid, kind, dryRun, drainable, restarted);
     }
 
     private String text(String pointer) {

@@ -1,8 +1,10 @@
 package dev.redismaintenance.webhook;
 
 import dev.redismaintenance.metrics.Outcome;
+import dev.redismaintenance.operator.drains.AdmissionResponse;
 import io.vertx.core.json.JsonObject;
 import java.net.HttpURLConnection;
+import java.util.List;
 import java.util.Optional;
 
 /** An HTTP response of the webhook. The API server applies the failure policy to every status but 200. */
@@ -10,19 +12,24 @@ record Answer(Outcome outcome, int status, String json) {
     private static final int TOO_MANY_REQUESTS = 429;
 
     /**
-     * A refusal has the code 429, the only one that {@code kubectl drain} repeats. It has no {@code retryAfterSeconds}: with that,
-     * client-go repeats the request by itself, and the person who drains does not see the message.
+     * A refusal has the code 429, the only one that {@code kubectl drain} repeats. The API server turns {@code retryAfterSeconds} into the
+     * header {@code Retry-After}. client-go then repeats the request by itself, and shows no message.
      */
-    static Answer review(String uid, Optional<String> refusal) {
-        JsonObject response = new JsonObject().put("uid", uid).put("allowed", refusal.isEmpty());
-        refusal.ifPresent(
-                text -> response.put("status", status(TOO_MANY_REQUESTS, text).put("reason", "TooManyRequests")));
+    static Answer review(String uid, AdmissionResponse decided) {
+        boolean allowed = decided.refusal().isEmpty();
+        JsonObject response = new JsonObject().put("uid", uid).put("allowed", allowed);
+        if (decided instanceof AdmissionResponse.Refused refused) {
+            JsonObject status = status(TOO_MANY_REQUESTS, refused.message()).put("reason", "TooManyRequests");
+            response.put("status", refused.retry() ? status.put("details", new JsonObject().put("retryAfterSeconds", 1)) : status);
+        } else if (decided instanceof AdmissionResponse.Allowed passed) {
+            passed.warning().ifPresent(text -> response.put("warnings", List.of(text)));
+        }
         JsonObject review = new JsonObject()
                 .put("apiVersion", AdmissionRequest.API_VERSION)
                 .put("kind", "AdmissionReview")
                 .put("response", response);
         return new Answer(
-                refusal.isEmpty() ? Outcome.Allowed : Outcome.Refused, HttpURLConnection.HTTP_OK, review.encode());
+                allowed ? Outcome.Allowed : Outcome.Refused, HttpURLConnection.HTTP_OK, review.encode());
     }
 
     /** The body is a Status, so that the API server repeats the message in its own error. */

@@ -1,11 +1,14 @@
 package dev.redismaintenance.webhook;
 
 import dev.redismaintenance.metrics.Outcome;
+import dev.redismaintenance.operator.drains.AdmissionResponse;
 import dev.redismaintenance.operator.drains.Disruption;
 import dev.redismaintenance.operator.drains.DisruptionPolicy;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
@@ -15,6 +18,8 @@ import org.slf4j.LoggerFactory;
 final class Reviewer {
     private static final Logger LOG = LoggerFactory.getLogger(Reviewer.class);
 
+    private static final Duration WAY = Duration.ofMillis(1500);
+
     private final DisruptionPolicy policy;
     private final String ownNamespace;
 
@@ -23,8 +28,8 @@ final class Reviewer {
         this.ownNamespace = ownNamespace;
     }
 
-    /** @param patience how long the policy may take */
-    CompletableFuture<Answer> answer(byte[] body, Duration patience) {
+    /** @param timeout how long the API server waits */
+    CompletableFuture<Answer> answer(byte[] body, Duration timeout) {
         AdmissionRequest request;
         try {
             request = AdmissionRequest.parse(body);
@@ -36,14 +41,20 @@ final class Reviewer {
                     Answer.error(Outcome.Malformed, HttpURLConnection.HTTP_BAD_REQUEST, message));
         }
         return request.disruption(ownNamespace)
-                .map(disruption -> judge(request.uid(), disruption, patience))
-                .orElseGet(() -> CompletableFuture.completedFuture(Answer.review(request.uid(), Optional.empty())));
+                .map(disruption -> judge(request.uid(), disruption, patience(disruption, timeout)))
+                .orElseGet(() -> CompletableFuture.completedFuture(Answer.review(request.uid(), AdmissionResponse.allowed())));
+    }
+
+    /** Half of the time is left for the way, because a late refusal lets a pod go. A deletion passes in either case. */
+    private static Duration patience(Disruption disruption, Duration timeout) {
+        Duration half = timeout.dividedBy(2);
+        return disruption.kind().isOnlyDelayed() ? Collections.max(List.of(half, timeout.minus(WAY))) : half;
     }
 
     private CompletableFuture<Answer> judge(String uid, Disruption disruption, Duration patience) {
         return CompletableFuture.completedFuture(disruption)
-                .thenCompose(asked -> policy.refusal(asked, patience))
-                .thenApply(refusal -> Answer.review(uid, refusal))
+                .thenCompose(asked -> policy.answer(asked, patience))
+                .thenApply(response -> Answer.review(uid, response))
                 .exceptionally(e -> {
                     String pod = disruption.namespace() + "/" + disruption.pod();
                     LOG.error("the webhook cannot judge the request for pod {}, so the failure policy decides", pod, e);

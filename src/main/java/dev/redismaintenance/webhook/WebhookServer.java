@@ -177,17 +177,16 @@ final class WebhookServer implements CredentialLoop.Server, AutoCloseable {
             bufferedBytes -= body.length();
             if (received.succeeded() && !request.response().ended()) {
                 Future.fromCompletionStage(
-                                reviewer.answer(body.getBytes(), patience(request)), vertx.getOrCreateContext())
+                                reviewer.answer(body.getBytes(), timeout(request)), vertx.getOrCreateContext())
                         .onSuccess(answer -> send(request, answer, !leaving && connections.keep(request.connection())));
             }
         });
     }
 
-    /** The API server sends its timeout in the query, in whole seconds ({@code validating/dispatcher.go}). Half is left for the way. */
-    private static Duration patience(HttpServerRequest request) {
+    /** The API server sends its timeout in the query, in whole seconds ({@code validating/dispatcher.go}). */
+    private static Duration timeout(HttpServerRequest request) {
         Matcher timeout = TIMEOUT.matcher(Optional.ofNullable(request.query()).orElse(""));
-        return Duration.ofSeconds(timeout.matches() ? Integer.parseInt(timeout.group(1)) : 1)
-                .dividedBy(2);
+        return Duration.ofSeconds(timeout.matches() ? Integer.parseInt(timeout.group(1)) : 1);
     }
 
     private void append(HttpServerRequest request, Buffer body, Buffer chunk) {

@@ -1,5 +1,6 @@
 package dev.redismaintenance.webhook;
 
+import dev.redismaintenance.operator.drains.AdmissionResponse;
 import dev.redismaintenance.operator.drains.Disruption;
 import dev.redismaintenance.operator.drains.DisruptionPolicy;
 import java.util.Optional;
@@ -13,6 +14,8 @@ public final class Policies {
 
     /** Returns a policy that answers at once. */
     public static DisruptionPolicy of(Function<Disruption, Optional<String>> refusal) {
-        return (disruption, patience) -> CompletableFuture.completedFuture(refusal.apply(disruption));
+        return (disruption, patience) -> CompletableFuture.completedFuture(refusal.apply(disruption)
+                .<AdmissionResponse>map(message -> new AdmissionResponse.Refused(message, false))
+                .orElseGet(AdmissionResponse::allowed));
     }
 }

@@ -15,6 +15,17 @@ public record LeaveRequest(Kind kind, Instant at) {
         /** Any other eviction, such as one of the vertical pod autoscaler. */
         Eviction,
         /** The rolling update of the pod's StatefulSet. */
-        Update
+        Update,
+        /** A deletion by anybody but the StatefulSet controller. */
+        Deletion,
+        /** A resize in place that restarts the server. */
+        Resize,
+        /** The StatefulSet removes the pod for good. */
+        ScaleDown;
+
+        /** Returns whether the request waits only for a failover. The webhook itself creates the maintenance for such a request. */
+        public boolean isDeletion() {
+            return this == Deletion || this == Resize || this == ScaleDown;
+        }
     }
 }

@@ -27,6 +27,11 @@ public record UpdatePlan(String revision, boolean rolling, int partition, int fi
         return rolling && ordinal(pod.name()).map(n -> n - first >= partition && n - first < replicas).orElse(true);
     }
 
+    /** Returns whether a scale-down removes the pod. */
+    public boolean removes(PodFacts pod) {
+        return ordinal(pod.name()).filter(n -> n < first || n - first >= replicas).isPresent();
+    }
+
     public boolean outdated(PodFacts pod) {
         return concerns(pod) && pod.revision().filter(r -> !r.hash().equals(revision)).isPresent();
     }

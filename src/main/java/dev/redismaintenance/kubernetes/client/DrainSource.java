@@ -1,6 +1,7 @@
 package dev.redismaintenance.kubernetes.client;
 
 import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.pod.ScaleDown;
 import dev.redismaintenance.cluster.pod.UpdatePlan;
 import dev.redismaintenance.kubernetes.ApiCalls;
 import dev.redismaintenance.kubernetes.DrainInput;
@@ -131,6 +132,19 @@ public record DrainSource(Informers informers, Set<String> removalTaints) implem
         boolean ofCluster =
                 optIns.isReported(namespace, pod) || !informers.watching(Informers.Kind.PROTECTED_CLUSTERS, namespace);
         return wanted && (optIns.byWorkload(namespace, pod) || (ofCluster && optIns.byNamespace(namespace, pod)));
+    }
+
+    @Override
+    public Optional<ScaleDown> scaleDown(String namespace, String pod) {
+        return informers.pods().get(namespace, pod)
+                .flatMap(found -> statefulSet(namespace, found))
+                .filter(set -> !set.keeps(pod) && !set.deleted())
+                .map(set -> new ScaleDown(set.replicas() == 0, set.deletesClaims()));
+    }
+
+    @Override
+    public Optional<String> whyNotDrainable(String namespace, PodFacts pod) {
+        return informers.optIns().reportOf(namespace, pod).flatMap(report -> pod.kubernetesNode().flatMap(report::whyNotDrainable));
     }
 
     @Override

@@ -64,6 +64,11 @@ public final class Fabric8ProtectionApi implements ProtectionApi {
                 .toList();
     }
 
+    @Override
+    public List<OptedInWorkload> formerWorkloads(String namespace) {
+        return informers.optIns().formerWorkloads(namespace);
+    }
+
     /** A cordon can change the verdict, so it counts as a change of the pod. */
     private PodFacts withCordon(PodFacts pod) {
         return pod.kubernetesNode()

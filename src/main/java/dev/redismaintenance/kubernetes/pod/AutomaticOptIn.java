@@ -16,6 +16,11 @@ public final class AutomaticOptIn {
         return Optional.ofNullable(metadata).map(ObjectMeta::getAnnotations).map(all -> all.get(ANNOTATION));
     }
 
+    /** Returns what the annotation says, unless it is missing or invalid. */
+    public static Optional<Boolean> choice(ObjectMeta metadata) {
+        return value(metadata).filter(text -> text.equals("true") || text.equals("false")).map(Boolean::valueOf);
+    }
+
     /** @param annotations may be null, as fabric8 returns it for an object without any */
     public static boolean of(Map<String, String> annotations) {
         return annotations != null && "true".equals(annotations.get(ANNOTATION));

@@ -4,6 +4,7 @@ import dev.redismaintenance.cluster.pod.PasswordSource;
 import dev.redismaintenance.cluster.pod.UpdatePlan;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.apps.StatefulSetSpec;
+import io.fabric8.kubernetes.api.model.apps.StatefulSetStatus;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -17,6 +18,8 @@ import java.util.Optional;
  * @param passwords those of its present template
  * @param recreates its update stops all pods at once
  * @param deleted   it waits for the deletion of its pods
+ * @param deletesClaims a scale-down deletes the claims of the pods that it removes
+ * @param changesPods   its controller has yet to replace or remove pods for the present spec
  */
 public record StatefulSetFacts(
         String uid,
@@ -28,7 +31,9 @@ public record StatefulSetFacts(
         Optional<String> connection,
         List<PasswordSource> passwords,
         boolean recreates,
-        boolean deleted) {
+        boolean deleted,
+        boolean deletesClaims,
+        boolean changesPods) {
     public static StatefulSetFacts of(StatefulSet set) {
         Optional<StatefulSetSpec> spec = Optional.ofNullable(set.getSpec());
         return new StatefulSetFacts(
@@ -46,7 +51,22 @@ public record StatefulSetFacts(
                         .map(PasswordReader::read)
                         .orElse(List.of()),
                 UpdatePlanReader.recreates(set),
-                set.getMetadata().getDeletionTimestamp() != null);
+                set.getMetadata().getDeletionTimestamp() != null,
+                spec.map(StatefulSetSpec::getPersistentVolumeClaimRetentionPolicy)
+                        .filter(policy -> "Delete".equals(policy.getWhenScaled()))
+                        .isPresent(),
+                changesPods(set));
+    }
+
+    /** The controller deletes the first pod before its status shows the new spec ({@code performUpdate}). */
+    private static boolean changesPods(StatefulSet set) {
+        Optional<StatefulSetStatus> status = Optional.ofNullable(set.getStatus());
+        long generation = Objects.requireNonNullElse(set.getMetadata().getGeneration(), 0L);
+        int wanted = UpdatePlanReader.replicas(set);
+        int toUpdate = UpdatePlanReader.read(set).filter(UpdatePlan::rolling).map(plan -> wanted - plan.partition()).orElse(0);
+        return status.map(StatefulSetStatus::getObservedGeneration).filter(observed -> observed < generation).isPresent()
+                || status.map(StatefulSetStatus::getReplicas).orElse(0) > wanted
+                || status.map(StatefulSetStatus::getUpdatedReplicas).orElse(0) < toUpdate;
     }
 
     /** Returns whether the annotation, on it or in its template, has this value. */

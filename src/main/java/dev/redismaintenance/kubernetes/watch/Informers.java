@@ -62,8 +62,7 @@ public final class Informers {
             new ReducedCache<>(StatefulSet::new, set -> Optional.of(StatefulSetFacts.of(set)), change -> {});
     private final ReducedCache<Namespace, Boolean> askingNamespaces = new ReducedCache<>(
             Namespace::new,
-            namespace -> Optional.of(AutomaticOptIn.of(namespace.getMetadata().getAnnotations()))
-                    .filter(asks -> asks),
+            namespace -> AutomaticOptIn.choice(namespace.getMetadata()),
             change -> {});
     private final ReducedCache<ProtectedCluster, StoredReport> reports =
             new ReducedCache<>(ProtectedCluster::new, resource -> Optional.of(StoredReport.of(resource)), change -> {});

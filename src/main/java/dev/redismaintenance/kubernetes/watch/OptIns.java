@@ -19,7 +19,8 @@ import java.util.stream.Stream;
 /**
  * Tells from the caches which pods have opted in to automatic maintenance: by their own annotation, or by that of their StatefulSet or
  * namespace. A StatefulSet that is deleted without its pods passes its opt-in on to them, and to the next StatefulSet of its name. The
- * ProtectedCluster remembers the UID that had the annotation, so that survives a restart and needs no change of the user's objects.
+ * ProtectedCluster remembers the UID that had the annotation, so that survives a restart and needs no change of the user's objects. By
+ * the same record, a StatefulSet that loses the annotation keeps the opt-in while it still changes its pods.
  */
 public final class OptIns {
     private final PodCache pods;
@@ -54,18 +55,30 @@ public final class OptIns {
 
     /** The annotation of a namespace counts only for pods that look like servers. Its applications must not be held. */
     public boolean byNamespace(String namespace, PodFacts pod) {
-        return namespaces.get("", namespace).isPresent() && pods.looksLikeServer(namespace, pod);
+        return namespaces.get("", namespace).orElse(false) && pods.looksLikeServer(namespace, pod);
     }
 
     /** Returns whether a ProtectedCluster lists the pod's workload. */
     public boolean isReported(String namespace, PodFacts pod) {
-        return reports.in(namespace).values().stream()
-                .flatMap(report -> report.workloads().stream())
-                .anyMatch(workload -> workload.name().equals(OptedInWorkload.nameOf(pod)));
+        return reportOf(namespace, pod).isPresent();
+    }
+
+    public Optional<StoredReport> reportOf(String namespace, PodFacts pod) {
+        return reports(namespace).stream()
+                .filter(report -> report.workloads().stream().anyMatch(workload -> workload.name().equals(OptedInWorkload.nameOf(pod))))
+                .findFirst();
     }
 
     private boolean asks(String namespace, String set) {
-        return sets.get(namespace, set).filter(StatefulSetFacts::automatic).isPresent() || inherits(namespace, set);
+        return sets.get(namespace, set).filter(StatefulSetFacts::automatic).isPresent() || inherits(namespace, set) || finishesUpdate(namespace, set);
+    }
+
+    /** A deployment that replaces the StatefulSet drops the annotation and changes the template in one write. */
+    private boolean finishesUpdate(String namespace, String set) {
+        return sets.get(namespace, set)
+                .filter(facts -> facts.changesPods() && !facts.says(false))
+                .flatMap(facts -> record(namespace, set).filter(earlier -> earlier.annotatedUid().equals(facts.uid())))
+                .isPresent();
     }
 
     private Stream<ProtectedClusterStatus.Workload> records(String namespace) {
@@ -109,7 +122,7 @@ public final class OptIns {
     private List<String> heirs(String namespace) {
         return records(namespace)
                 .map(ProtectedClusterStatus.Workload::name)
-                .filter(set -> inherits(namespace, set))
+                .filter(set -> inherits(namespace, set) || finishesUpdate(namespace, set))
                 .toList();
     }
 
@@ -124,7 +137,7 @@ public final class OptIns {
                                 .isPresent())
                         .forEach(name -> asking.computeIfAbsent(namespace, none -> new HashSet<>())
                                 .add(name)));
-        for (String namespace : namespaces.in("").keySet()) {
+        for (String namespace : namespaces.names(asks -> asks).getOrDefault("", Set.of())) {
             pods.in(namespace).stream()
                     .filter(pod -> byNamespace(namespace, pod))
                     .map(PodFacts::name)
@@ -158,13 +171,32 @@ public final class OptIns {
                 .toList();
     }
 
+    /** Returns the reported workloads that still run, and whose opt-in has ended although no annotation says false. */
+    public List<OptedInWorkload> formerWorkloads(String namespace) {
+        if (!namespaces.get("", namespace).orElse(true)) {
+            return List.of();
+        }
+        Map<String, List<PodFacts>> byName = pods.in(namespace).stream()
+                .filter(pod -> !pod.terminating())
+                .sorted(Comparator.comparing(PodFacts::name))
+                .collect(Collectors.groupingBy(OptedInWorkload::nameOf));
+        return reports(namespace).stream()
+                .flatMap(report -> report.workloads().stream())
+                .map(ProtectedClusterStatus.Workload::name)
+                .filter(name -> byName.containsKey(name)
+                        && byName.get(name).stream().noneMatch(pod -> covers(namespace, pod) || pods.hasOptedOut(namespace, pod)))
+                .filter(name -> sets.get(namespace, name).filter(set -> set.says(false) || set.deleted()).isEmpty())
+                .map(name -> new OptedInWorkload(name, Optional.empty(), false, Optional.empty(), byName.get(name)))
+                .toList();
+    }
+
     private Optional<OptedInWorkload> workload(String namespace, String name, List<PodFacts> own) {
         Optional<StatefulSetFacts> set = sets.get(namespace, name);
         Optional<ProtectedClusterStatus.Workload> earlier = inheritance(namespace, name);
         Optional<String> connection = set.flatMap(StatefulSetFacts::connection);
         if (earlier.isEmpty()) {
-            return Optional.of(new OptedInWorkload(
-                    name, set.filter(facts -> facts.says(true)).map(StatefulSetFacts::uid), false, connection, own));
+            Optional<String> uid = set.filter(facts -> facts.says(true) || finishesUpdate(namespace, name)).map(StatefulSetFacts::uid);
+            return Optional.of(new OptedInWorkload(name, uid, false, connection, own));
         }
         // a StatefulSet whose pods go with it leaves nothing to adopt; an heir may later be without pods for a while
         boolean adopted = set.isPresent() && Boolean.TRUE.equals(earlier.get().inherited());

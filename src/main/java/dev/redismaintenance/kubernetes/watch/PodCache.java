@@ -4,6 +4,7 @@ import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.pod.Reach;
 import dev.redismaintenance.kubernetes.PodQuery;
 import dev.redismaintenance.kubernetes.pod.AtRiskLabel;
+import dev.redismaintenance.kubernetes.pod.AutomaticOptIn;
 import dev.redismaintenance.kubernetes.pod.PodReader;
 import dev.redismaintenance.kubernetes.scheduling.Selectors;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -42,6 +43,7 @@ public final class PodCache {
             boolean server,
             boolean atRisk,
             boolean looksLikeServer,
+            boolean optedOut,
             Map<String, String> labels) {}
 
     private record PodName(String namespace, String name) {
@@ -106,6 +108,11 @@ public final class PodCache {
         return cache.get(namespace, pod.name())
                 .map(Entry::looksLikeServer)
                 .orElse(pod.reach().listening().server());
+    }
+
+    /** Returns whether the pod's own annotation says false. */
+    boolean hasOptedOut(String namespace, PodFacts pod) {
+        return cache.get(namespace, pod.name()).filter(Entry::optedOut).isPresent();
     }
 
     /** Returns the names of the matching pods by namespace, without namespaces that have none. */
@@ -207,6 +214,7 @@ public final class PodCache {
                         server,
                         AtRiskLabel.isOn(pod),
                         ServerPods.looksLikeServer(pod),
+                        AutomaticOptIn.choice(pod.getMetadata()).equals(Optional.of(false)),
                         server ? Map.copyOf(Selectors.labels(pod)) : Map.of()))
                 : Optional.empty();
     }

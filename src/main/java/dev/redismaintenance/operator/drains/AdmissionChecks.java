@@ -4,7 +4,6 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -19,7 +18,7 @@ public final class AdmissionChecks {
 
     private final Executor executor;
     private final Clock clock;
-    private final Map<Disruption, CompletableFuture<Optional<String>>> underWay = new ConcurrentHashMap<>();
+    private final Map<Disruption, CompletableFuture<AdmissionResponse>> underWay = new ConcurrentHashMap<>();
 
     /** @param executor should have few threads: with little CPU, the checks of a drain would otherwise all be late, at each attempt */
     public AdmissionChecks(Executor executor, Clock clock) {
@@ -28,23 +27,23 @@ public final class AdmissionChecks {
     }
 
     /**
-     * @param check gets its deadline, and returns the refusal, if any. It must not throw
+     * @param check gets its deadline, and returns the response. It must not throw
      * @param late the refusal if the check does not end in time
      */
-    CompletableFuture<Optional<String>> run(
-            Disruption request, Duration patience, Function<Instant, Optional<String>> check, Optional<String> late) {
+    CompletableFuture<AdmissionResponse> run(
+            Disruption request, Duration patience, Function<Instant, AdmissionResponse> check, AdmissionResponse late) {
         Instant deadline = clock.instant().plus(patience);
-        CompletableFuture<Optional<String>> own = new CompletableFuture<>();
-        CompletableFuture<Optional<String>> shared =
+        CompletableFuture<AdmissionResponse> own = new CompletableFuture<>();
+        CompletableFuture<AdmissionResponse> shared =
                 underWay.merge(request, own, (other, next) -> other.isDone() ? next : other);
         if (shared != own) {
             return shared;
         }
         executor.execute(() -> {
-            Optional<String> refusal = own.isDone() ? late : check.apply(deadline);
+            AdmissionResponse response = own.isDone() ? late : check.apply(deadline);
             underWay.remove(request, own);
             // a process that was frozen may get here before its timer fires
-            own.complete(clock.instant().isBefore(deadline) ? refusal : late);
+            own.complete(clock.instant().isBefore(deadline) ? response : late);
         });
         return own.completeOnTimeout(late, patience.toMillis(), TimeUnit.MILLISECONDS);
     }

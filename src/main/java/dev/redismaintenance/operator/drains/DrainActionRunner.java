@@ -29,7 +29,6 @@ import java.util.stream.Stream;
 /**
  * Carries out one {@link DrainAction} in a namespace.
  *
- *
  * @param webhook whether the webhook sees the namespace
  */
 record DrainActionRunner(Kubernetes kubernetes, String namespace, boolean webhook, DrainMemory known) {
@@ -49,37 +48,21 @@ record DrainActionRunner(Kubernetes kubernetes, String namespace, boolean webhoo
         }
     }
 
-    /** The drain evicts the pods. The maintenance evicts one only if its shard cannot leave otherwise. */
     private void begin(DrainAction.Begin begin) throws KubernetesException {
-        NodeMaintenance m = new NodeMaintenance();
-        m.setSpec(new NodeMaintenanceSpec());
-        m.getSpec().setReason(begin.why());
-        ObjectMetaBuilder metadata = new ObjectMetaBuilder().withNamespace(namespace);
+        AutomaticMaintenances maintenances = new AutomaticMaintenances(kubernetes, namespace);
         String name = begin.target().name();
         if (begin.target() instanceof DrainTarget.Worker) {
-            m.getSpec().setNodeName(name);
-            metadata.withName(freeName(name))
-                    .withLabels(Automatic.labels(
-                            Optional.of(LeaveRequest.Kind.Drain).filter(kind -> webhook)))
-                    .addToAnnotations(begin.deadline() ? Map.of(Automatic.DEADLINE, "true") : Map.of());
-        } else {
-            // a drain may have asked since the pod was cached, and nothing would end the maintenance of a single pod
-            // with its label
-            Optional<PodFacts> pod = pod(name)
-                    .filter(found -> found.leave()
-                            .request()
-                            .filter(last -> last.kind() != LeaveRequest.Kind.Drain)
-                            .isPresent());
-            if (pod.isEmpty()) {
-                return;
-            }
-            m.getSpec().setPodName(name);
-            metadata.withName(freeName(name))
-                    .withLabels(Automatic.labels(pod.get().leave().request().map(LeaveRequest::kind)))
-                    .addToAnnotations(Automatic.POD_UID, pod.get().uid());
+            maintenances.createForWorker(name, begin.why(), webhook, begin.deadline());
+            return;
         }
-        m.setMetadata(metadata.build());
-        kubernetes.createMaintenance(m);
+        // a drain may have asked since the pod was cached, and nothing would end the maintenance of a single pod with its label
+        Optional<PodFacts> pod = pod(name);
+        Optional<LeaveRequest.Kind> kind = pod.flatMap(found -> found.leave().request())
+                .map(LeaveRequest::kind)
+                .filter(last -> last == LeaveRequest.Kind.Eviction || last == LeaveRequest.Kind.Update);
+        if (kind.isPresent()) {
+            maintenances.createForPod(pod.get(), kind.get(), Map.of(Automatic.POD_UID, pod.get().uid()));
+        }
     }
 
     private void end(DrainAction.End end) throws KubernetesException {
@@ -126,25 +109,5 @@ record DrainActionRunner(Kubernetes kubernetes, String namespace, boolean webhoo
         return kubernetes.pods(namespace, PodQuery.fresh(List.of(name))).stream()
                 .filter(pod -> pod.name().equals(name))
                 .findFirst();
-    }
-
-    /**
-     * Returns the name of the Node or pod, unless another maintenance has it. The name of an automatic one for this Node counts as free
-     * unless that is ending, so that the API server refuses a second one during an upgrade from a version that creates them without the
-     * Lease.
-     */
-    private String freeName(String wanted) throws KubernetesException {
-        Set<String> names = kubernetes.maintenances(namespace).stream()
-                .filter(m -> !(Automatic.is(m)
-                        && !m.isMarkedForDeletion()
-                        && ProgressReader.of(m) != Stage.RETURN_STALLED
-                        && wanted.equals(m.getSpec().getNodeName())))
-                .map(m -> m.getMetadata().getName())
-                .collect(Collectors.toSet());
-        Stream<String> numbered = IntStream.iterate(2, i -> i + 1).mapToObj(i -> wanted + "-automatic-" + i);
-        return Stream.concat(Stream.of(wanted, wanted + "-automatic"), numbered)
-                .filter(name -> !names.contains(name))
-                .findFirst()
-                .orElseThrow();
     }
 }

@@ -258,6 +258,7 @@ public final class DrainLoop {
         RunningDrains running = running(known, asking, all, pods);
         RequestedDrains drains = new RequestedDrains(requests, all, running, removals, deadlines);
         known.drains().explain(drains.causes(declined, resources));
+        known.drains().expect(drains.underWay(declined), now);
         noteWaiting(known, drains.held());
         return drains.next(declined);
     }

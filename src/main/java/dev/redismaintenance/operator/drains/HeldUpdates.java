@@ -57,8 +57,11 @@ record HeldUpdates(Kubernetes kubernetes, String namespace, Instant now) {
     private void explain(PodFacts pod, Optional<String> cause) throws KubernetesException {
         if (cause.isPresent()) {
             String message = "The update waits for pod " + pod.name() + " because " + cause.get();
-            String occasion = String.valueOf(now.getEpochSecond() / SAME_EVENT.toSeconds());
-            kubernetes.controllerEvent(namespace, pod, EventReason.UpdateHeld.event(message, occasion));
+            kubernetes.controllerEvent(namespace, pod, EventReason.UpdateHeld.event(message, occasion(now)));
         }
+    }
+
+    static String occasion(Instant now) {
+        return String.valueOf(now.getEpochSecond() / SAME_EVENT.toSeconds());
     }
 }

@@ -16,7 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers the webhook. The cache is enough to hold a pod that has opted in, and to pass any other. To let such a pod go takes fresh
+ * Answers evictions and updates. The cache is enough to hold a pod that has opted in, and to pass any other. To let such a pod go takes fresh
  * evidence: the pod is read from the API server, and the servers confirm the operator's label. What takes too long is refused.
  */
 public record PodProtection(
@@ -43,18 +43,18 @@ public record PodProtection(
     }
 
     @Override
-    public CompletableFuture<Optional<String>> refusal(Disruption disruption, Duration patience) {
+    public CompletableFuture<AdmissionResponse> answer(Disruption disruption, Duration patience) {
         Optional<PodFacts> cached = pods.find(disruption.namespace(), disruption.pod());
         if (cached.map(pod -> isRemoved(disruption, pod))
                 .orElseGet(() -> !pods.expects(disruption.namespace(), disruption.pod()))) {
-            return CompletableFuture.completedFuture(Optional.empty());
+            return CompletableFuture.completedFuture(AdmissionResponse.allowed());
         }
         // the label wakes the StatefulSet controller, which may ask before the cache has it
         if (cached.filter(pod -> concerns(disruption, pod) && !pod.leave().drainable() && !disruption.drainable())
                 .isPresent()) {
             return CompletableFuture.completedFuture(hold(disruption, cached.get()));
         }
-        Optional<String> late = waits(
+        AdmissionResponse late = waits(
                 disruption,
                 "the operator could not check in time whether it may go. If that repeats, "
                         + "raise the webhook's timeoutSeconds, or check the API server and the operator's CPU");
@@ -62,11 +62,11 @@ public record PodProtection(
     }
 
     /** An error must end in a refusal, because the API server would let the pod go after a failed call. */
-    private Optional<String> checked(Disruption disruption, Instant deadline) {
+    private AdmissionResponse checked(Disruption disruption, Instant deadline) {
         try {
             Optional<PodFacts> fresh = read(disruption);
             if (fresh.filter(pod -> !pod.leave().overridden()).isEmpty()) {
-                return Optional.empty();
+                return AdmissionResponse.allowed();
             }
             return fresh.get().leave().released()
                     ? confirmed(disruption, fresh.get(), deadline)
@@ -83,7 +83,7 @@ public record PodProtection(
      * The note precedes the last read of the label, and a maintenance withdraws the label before it reads the note. So either the eviction
      * is refused, or the pod takes nothing over while that may be under way.
      */
-    private Optional<String> confirmed(Disruption disruption, PodFacts pod, Instant deadline)
+    private AdmissionResponse confirmed(Disruption disruption, PodFacts pod, Instant deadline)
             throws KubernetesException {
         String namespace = disruption.namespace();
         LeaveRequest.Kind kind = kind(disruption, pod);
@@ -95,7 +95,7 @@ public record PodProtection(
         Optional<String> objection = confirmation.objection(namespace, pod, kind, deadline);
         if (objection.isPresent()) {
             record(disruption, pod);
-            return waits(disruption, "its release is not confirmed: " + objection.get());
+            return AdmissionResponse.waits(pod.name(), "its release is not confirmed: " + objection.get(), retries(disruption));
         }
         Instant now = clock.instant();
         if (evicts
@@ -106,14 +106,14 @@ public record PodProtection(
                         .isEmpty()) {
             kubernetes.recordAdmission(namespace, pod, Optional.of(now));
         }
-        Optional<String> refusal = read(disruption)
+        AdmissionResponse response = read(disruption)
                 .filter(last -> !last.uid().equals(pod.uid()) || !last.leave().drainable())
-                .flatMap(last -> hold(disruption, last));
+                .map(last -> hold(disruption, last)).orElseGet(AdmissionResponse::allowed);
         if (!clock.instant().isBefore(deadline) && kind == LeaveRequest.Kind.Update && !disruption.dryRun()) {
             // the controller was refused, and only a change of the pod makes it ask again soon
             requests.renew(namespace, pod, kind);
         }
-        return refusal;
+        return response;
     }
 
     /** Returns the pod from the API server, unless it has nothing to protect. */
@@ -133,7 +133,7 @@ public record PodProtection(
         if (!meant || pod.terminating() || !pod.running()) {
             return false;
         }
-        return disruption.kind() == Disruption.Kind.EVICTION
+        return disruption.kind() != Disruption.Kind.CONTROLLER_DELETION
                 || pod.reach().started().isPresent()
                 || pod.reach().restartsWithData();
     }
@@ -153,21 +153,39 @@ public record PodProtection(
         }
     }
 
-    private Optional<String> hold(Disruption disruption, PodFacts pod) {
+    private AdmissionResponse hold(Disruption disruption, PodFacts pod) {
         record(disruption, pod);
         if (disruption.dryRun()) {
-            return Optional.of(
-                    "pod " + pod.name() + " would have to wait for the operator. A dry run starts no maintenance");
+            return forecast(disruption, pod);
         }
         DrainMemory known = memory.of(disruption.namespace()).drains();
-        return waits(
-                disruption,
-                Optional.ofNullable(known.causes().get(pod.name()))
-                        .or(() -> known.obstacle().map(why -> "its maintenance cannot start: " + why))
-                        .orElseGet(() -> HoldCause.starting(disruption.namespace())));
+        String cause = Optional.ofNullable(known.causes().get(pod.name()))
+                .or(() -> known.obstacle().map(why -> "its maintenance cannot start: " + why))
+                .orElseGet(() -> HoldCause.starting(disruption.namespace()));
+        return AdmissionResponse.waits(pod.name(), cause, retries(disruption));
     }
 
-    private static Optional<String> waits(Disruption disruption, String cause) {
-        return Optional.of("pod " + disruption.pod() + " waits because " + cause);
+    /** kubectl repeats a refused dry run for ever, so only a drain that would not end either is refused. */
+    private AdmissionResponse forecast(Disruption disruption, PodFacts pod) {
+        String waits = "pod " + pod.name() + " would have to wait for the operator. A dry run starts no maintenance";
+        if (disruption.kind() != Disruption.Kind.EVICTION) {
+            return new AdmissionResponse.Refused(waits, false);
+        }
+        return pods.whyNotDrainable(disruption.namespace(), pod)
+                .<AdmissionResponse>map(why -> new AdmissionResponse.Refused("pod " + pod.name() + " would be held: " + why, false))
+                .orElseGet(() -> AdmissionResponse.warning(waits));
+    }
+
+    /** The StatefulSet controller needs no hint, because the label wakes it. */
+    private boolean retries(Disruption disruption) {
+        DrainMemory known = memory.of(disruption.namespace()).drains();
+        return disruption.kind() == Disruption.Kind.EVICTION
+                && !disruption.dryRun()
+                && known.obstacle().isEmpty()
+                && known.releases().isNear(disruption.pod(), clock.instant());
+    }
+
+    private static AdmissionResponse waits(Disruption disruption, String cause) {
+        return AdmissionResponse.waits(disruption.pod(), cause, false);
     }
 }

@@ -5,11 +5,13 @@ import dev.redismaintenance.cluster.pod.LeaveRequest;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.operator.memory.ClusterMemory;
 import dev.redismaintenance.operator.memory.DrainMemory;
+import dev.redismaintenance.operator.resource.DeletionRequest;
 import dev.redismaintenance.operator.resource.MaintenanceRequest;
 import dev.redismaintenance.plan.ClusterId;
 import dev.redismaintenance.plan.DrainActivity.Pods;
 import dev.redismaintenance.plan.DrainActivity.Signal;
 import dev.redismaintenance.plan.DrainTarget;
+import dev.redismaintenance.plan.PendingDeletion;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Stage;
 import dev.redismaintenance.plan.machine.DrainAction;
@@ -51,10 +53,10 @@ final class RequestedDrains {
             Map<String, String> removals,
             Set<String> deadlines) {
         this.requests = requests;
-        this.asked = requests.counting();
+        this.asked = requests.counting().stream().filter(one -> !one.kind().isDeletion()).toList();
         this.all = all;
         this.automatic =
-                all.stream().filter(MaintenanceRequest::isAutomaticRoot).toList();
+                all.stream().filter(m -> m.isAutomaticRoot() && m.deletion().isEmpty()).toList();
         this.running = running;
         this.known = running.known();
         this.removals = removals;
@@ -83,10 +85,22 @@ final class RequestedDrains {
                 current.stream().map(m -> running.of(m, lapsed(m))).toList(),
                 declined,
                 Duration.ZERO));
+        all.stream().filter(m -> m.deletion().isPresent()).forEach(m -> actions.addAll(endOfDeletion(m)));
         requests.lapsed().stream()
                 .filter(pod -> paused.stream().noneMatch(m -> PausedDrains.isHeldOn(pod, m)))
                 .forEach(pod -> actions.add(new DrainAction.Withdraw(pod.name())));
         return actions;
+    }
+
+    /** The maintenance for a deletion takes no turn, and stands for no other request of its pod. So it is planned by itself. */
+    private List<DrainAction> endOfDeletion(MaintenanceRequest m) {
+        PendingDeletion.Phase phase = m.deletion().orElseThrow().phase(running.podOf(m), requests.now());
+        boolean continues = phase == PendingDeletion.Phase.WAITING || (phase == PendingDeletion.Phase.STOPPED && running.hasBegun(m));
+        DrainPlanner.Leaving pod = new DrainPlanner.Leaving(m.target(), "", true, Duration.ZERO, false, DrainPlanner.NEVER, false);
+        String lapsed = phase == PendingDeletion.Phase.EXPIRED
+                ? "the pod was not stopped within " + DeletionRequest.LIFETIME.toSeconds() + " seconds"
+                : "the pod has stopped without a handover";
+        return DrainPlanner.next(continues ? List.of(pod) : List.of(), List.of(running.of(m, lapsed)), Set.of(), Duration.ZERO);
     }
 
     private void noteRequests() {
@@ -167,7 +181,7 @@ final class RequestedDrains {
                         && m.target().equals(target));
         return new DrainPlanner.Leaving(
                 target,
-                removal.or(() -> waiting.map(RequestedDrains::why)).orElse(""),
+                removal.or(() -> waiting.map(one -> AutomaticMaintenances.why(one.pod(), one.kind()))).orElse(""),
                 removal.isPresent() || worker.isEmpty(),
                 Duration.ZERO,
                 (waiting.isPresent() || occupied) && !manual,
@@ -184,20 +198,10 @@ final class RequestedDrains {
                 .orElse(pauses ? Signal.PAUSE : Signal.ANNOUNCEMENT);
     }
 
-    private static String why(Asked one) {
-        return switch (one.kind()) {
-            case Drain -> one.target().text() + " is being drained";
-            case Eviction -> "pod " + one.pod().name() + " is to be evicted";
-            case Update ->
-                "the StatefulSet " + one.pod().reach().statefulSet().orElse("") + " updates pod "
-                        + one.pod().name();
-        };
-    }
-
     /** A drain and an update can ask for a pod in turns. The pod records only the latest request. */
     private Optional<MaintenanceRequest> maintenanceOf(Asked one) {
         return all.stream()
-                .filter(m -> m.holds() && (m.isOfWorker() || m.isOfSinglePod()))
+                .filter(m -> m.holds() && (m.isOfWorker() || m.isOfSinglePod()) && m.deletion().isEmpty())
                 .filter(m -> m.isOfWorker()
                         ? one.pod().isOn(m.target().name())
                         : m.pod().equals(one.pod().name()))
@@ -212,7 +216,7 @@ final class RequestedDrains {
         Map<String, String> causes = new HashMap<>();
         List<PodFacts> crashed =
                 requests.pods().stream().filter(RequestedDrains::hasCrashed).toList();
-        for (Asked one : held()) {
+        for (Asked one : held().stream().filter(asked::contains).toList()) {
             boolean serverDown = crashed.stream().anyMatch(pod -> ofOneCluster(pod, one.pod()));
             Optional<String> cause = maintenanceOf(one)
                     .map(m -> mostTelling(m, one.pod()))
@@ -273,7 +277,15 @@ final class RequestedDrains {
                 .orElse(m);
     }
 
+    /** Returns for each pod that was asked to leave whether it waits for nothing slow. Its maintenance may not have started yet. */
+    Map<String, Boolean> underWay(Set<String> declined) {
+        return asked.stream().collect(Collectors.toMap(one -> one.pod().name(), one -> maintenanceOf(one)
+                .map(m -> mostTelling(m, one.pod()).stage())
+                .map(stage -> stage == Stage.ENTERING || stage.servesNothing())
+                .orElseGet(() -> !declined.contains(one.target().name()))));
+    }
+
     List<Asked> held() {
-        return asked.stream().filter(one -> !one.pod().leave().drainable()).toList();
+        return requests.counting().stream().filter(one -> !one.pod().leave().drainable()).toList();
     }
 }

@@ -1,5 +1,6 @@
 package dev.redismaintenance.operator.drains;
 
+import dev.redismaintenance.cluster.pod.LeaveRequest;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.view.Placement;
 import dev.redismaintenance.operator.memory.ClusterMemory;
@@ -156,7 +157,8 @@ record RunningDrains(
         if (where != Pods.UNPLACED) {
             return where;
         }
-        if (awaitsOnly(m, scaledAway)) {
+        boolean scaleDown = m.requestedBy().equals(Optional.of(LeaveRequest.Kind.ScaleDown));
+        if (awaitsOnly(m, scaledAway.or(pod -> scaleDown))) {
             return Pods.SCALED_AWAY;
         }
         return awaitsOnly(m, lacksStatefulSet.and(this::hadNoOtherOwner)) ? Pods.DELETED : where;
@@ -197,13 +199,14 @@ record RunningDrains(
     /** A successor that does not become ready holds up nobody for long: the safety checks of the next maintenance count it as down. */
     private Pods whereOne(MaintenanceRequest m) {
         Optional<PodFacts> pod = podOf(m);
-        if (pod.isPresent() && pod.map(PodFacts::uid).equals(m.origin().podUid())) {
+        boolean restarted = m.deletion().isPresent() && pod.filter(found -> found.terminating() || m.deletion().get().means(found)).isEmpty();
+        if (pod.isPresent() && pod.map(PodFacts::uid).equals(m.origin().podUid()) && !restarted) {
             return Pods.HERE;
         }
         return pod.filter(this::arrived).isPresent() ? Pods.ELSEWHERE : Pods.UNPLACED;
     }
 
-    private Optional<PodFacts> podOf(MaintenanceRequest m) {
+    Optional<PodFacts> podOf(MaintenanceRequest m) {
         return Children.podOf(m.name(), m.pod(), pods);
     }
 

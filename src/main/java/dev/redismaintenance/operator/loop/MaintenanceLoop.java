@@ -16,6 +16,7 @@ import dev.redismaintenance.operator.observe.Observer;
 import dev.redismaintenance.operator.observe.PasswordCheck;
 import dev.redismaintenance.operator.observe.PodClassifier;
 import dev.redismaintenance.operator.observe.ReleaseSurvey;
+import dev.redismaintenance.operator.observe.ShardSurvey;
 import dev.redismaintenance.operator.observe.SlotCounts;
 import dev.redismaintenance.operator.observe.WorkerObserver;
 import dev.redismaintenance.operator.underway.NamespaceLease;
@@ -53,6 +54,7 @@ public final class MaintenanceLoop {
     private final ReadyMonitor readyMonitor;
     private final PasswordCheck passwords;
     private final DrainPreview preview;
+    private final ShardSurvey shards;
     private final ReleaseCheck releases;
     private final ErrorReporter errors;
     private final LoopListener listener;
@@ -96,9 +98,10 @@ public final class MaintenanceLoop {
                 new WorkerObserver(kubernetes, observer, classifier, memory, questions, pace.waitsTooLong(), settings.evictions()),
                 new WorkerStepRunner(kubernetes, runner),
                 leases, listener, pace, settings);
-        this.releases = new ReleaseCheck(kubernetes,
+        this.shards = new ShardSurvey(kubernetes,
                 () -> new ReleaseSurvey(kubernetes, Observer.ofRelease(kubernetes, servers, emptyMemory.get(), discovery), classifier),
                 questions, clock);
+        this.releases = new ReleaseCheck(kubernetes, shards, clock);
         this.reports = new ClusterReportLoop(kubernetes, new ClusterOverview(kubernetes, servers, questions), clock);
     }
 
@@ -207,6 +210,10 @@ public final class MaintenanceLoop {
     /** Prepares the end of the process: slots that are on their way arrive, no others are sent, and the Leases are released. */
     public void end(Duration patience) {
         leases.releaseAll(memory, patience);
+    }
+
+    public ShardSurvey shards() {
+        return shards;
     }
 
     public ReleaseCheck releases() {

@@ -22,7 +22,8 @@ import org.slf4j.LoggerFactory;
  *
  * <ol>
  * <li>One that was created for a pod of a worker ends if its owner does not exist.</li>
- * <li>Any other automatic one starts only while the check for drains sees its request. Otherwise that check ends it.</li>
+ * <li>Any other automatic one starts only while the check for drains sees its request. Otherwise that check ends it. The maintenance for
+ *     a deletion has the time of its request itself.</li>
  * <li>The restored snapshot of an automatic one is discarded. Roles and slots may have been changed on purpose since the backup.</li>
  * </ol>
  *
@@ -68,6 +69,7 @@ record ReasonCheck(Kubernetes kubernetes, Pace pace, boolean checksDrains) {
                 && m.wants()
                 && !m.hasStarted()
                 && m.isAutomaticRoot()
+                && m.deletion().isEmpty()
                 && !r.namespace().drains().activity().demands().containsKey(m.target());
     }
 

@@ -8,7 +8,7 @@ import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.operator.memory.ServerAnswers;
 import dev.redismaintenance.operator.observe.Observer;
-import dev.redismaintenance.operator.observe.ReleaseSurvey;
+import dev.redismaintenance.operator.observe.ShardSurvey;
 import dev.redismaintenance.operator.observe.TimeLimitedReader;
 import dev.redismaintenance.operator.resource.CascadingDeletion;
 import dev.redismaintenance.operator.resource.Children;
@@ -31,13 +31,8 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Confirms a release at the moment of a request, so that the operator's label alone lets no pod go. Any operator process can do this, with
- * or without the Lease. It asks the servers of the pod's shard, and reads their pods.
- *
- * @param surveys each has an empty memory, because its partial view must not count as an observation of the cluster
- */
-public record ReleaseCheck(Kubernetes kubernetes, Supplier<ReleaseSurvey> surveys, Executor questions, Clock clock) {
+/** Confirms a release with the servers at the moment of a request, so that the operator's label alone lets no pod go. */
+public record ReleaseCheck(Kubernetes kubernetes, ShardSurvey shards, Clock clock) {
 
     private static final Logger LOG = LoggerFactory.getLogger(ReleaseCheck.class);
 
@@ -51,17 +46,11 @@ public record ReleaseCheck(Kubernetes kubernetes, Supplier<ReleaseSurvey> survey
         if (maintenance.isEmpty()) {
             return Optional.of("the maintenance that released it has ended");
         }
-        ReleaseSurvey survey = surveys.get();
-        Observer.Round round = survey.observer()
-                .begin(all, clock.instant(), new ServerAnswers(new TimeLimitedReader(questions, clock, deadline)));
-        Situation seen = survey.look(maintenance.get(), pod.name(), round).situation();
-        if (seen.pod()
-                .filter(cached -> cached.uid().equals(pod.uid())
-                        && cached.reach().started().equals(pod.reach().started()))
-                .isEmpty()) {
+        Optional<Situation> seen = shards.look(maintenance.get(), all, pod, deadline);
+        if (seen.isEmpty()) {
             return Optional.of("it has just changed");
         }
-        Situation s = withFreshPods(namespace, seen, pod);
+        Situation s = seen.get();
         Release release = ReleasePlanner.decide(s, ReleaseRequest.toConfirm(Optional.of(kind)));
         if (release.granted()) {
             return Optional.empty();
@@ -102,25 +91,6 @@ public record ReleaseCheck(Kubernetes kubernetes, Supplier<ReleaseSurvey> survey
                 kubernetes.recordAdmission(namespace, fresh.get(), Optional.empty());
             }
         }
-    }
-
-    /** The cache may not show yet that another pod of the shard is terminating, or has the label. */
-    private Situation withFreshPods(String namespace, Situation s, PodFacts own) throws KubernetesException {
-        ClusterView view = s.view();
-        List<Member> others = s.primary().stream()
-                .flatMap(primary -> s.view().shardOf(primary.id()))
-                .filter(m -> m.reachable()
-                        && m.pod().filter(pod -> !pod.name().equals(own.name())).isPresent())
-                .toList();
-        for (Member member : others) {
-            Optional<PodFacts> fresh = kubernetes.pod(namespace, member.name());
-            view = fresh.filter(pod ->
-                                    pod.uid().equals(member.pod().orElseThrow().uid()))
-                            .isPresent()
-                    ? view.with(member.id(), cached -> fresh.get())
-                    : view.without(member.id());
-        }
-        return s.with(view).with(s.subject().in(Optional.of(own)));
     }
 
     /** A list without the pod's maintenance is read again, because another process may have created that a moment ago. */

@@ -20,6 +20,7 @@ public final class DrainMemory {
     private volatile Set<String> forced = Set.of();
     private volatile DrainActivity activity = DrainActivity.NONE;
     private volatile Map<String, String> causes = Map.of();
+    private volatile ExpectedReleases releases = new ExpectedReleases(Map.of());
     private volatile Optional<String> obstacle = Optional.empty();
     private Set<String> followedSets = Set.of();
     private Optional<String> awaitedHolder = Optional.empty();
@@ -73,6 +74,7 @@ public final class DrainMemory {
         keep(Set.of());
         heldSince.clear();
         causes = Map.of();
+        releases = new ExpectedReleases(Map.of());
         activity = DrainActivity.NONE;
     }
 
@@ -94,6 +96,15 @@ public final class DrainMemory {
 
     public void explain(Map<String, String> byPod) {
         causes = Map.copyOf(byPod);
+    }
+
+    /** The webhook's threads read this. */
+    public ExpectedReleases releases() {
+        return releases;
+    }
+
+    public void expect(Map<String, Boolean> underWay, Instant now) {
+        releases = releases.next(underWay, now);
     }
 
     /** Returns why no automatic maintenance can start until a person acts. The webhook's threads read this. */

@@ -2,6 +2,7 @@ package dev.redismaintenance.operator.observe;
 
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.Role;
+import dev.redismaintenance.cluster.pod.LeaveRequest;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.Member;
@@ -11,6 +12,7 @@ import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.operator.memory.Absences;
 import dev.redismaintenance.operator.resource.MaintenanceRequest;
 import dev.redismaintenance.plan.AutomaticRequest;
+import dev.redismaintenance.plan.PendingDeletion;
 import dev.redismaintenance.plan.Permissions;
 import dev.redismaintenance.plan.Scope;
 import dev.redismaintenance.plan.Situation;
@@ -20,6 +22,7 @@ import dev.redismaintenance.plan.replica.ShardCopies;
 import dev.redismaintenance.server.ServerException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -79,7 +82,8 @@ record AutomaticSurvey(Kubernetes kubernetes, MaintenanceRequest self, MemberSea
                 failed,
                 moving(s, overdue),
                 unjoined,
-                new CopyNeedSurvey(kubernetes, self).of(s, forced));
+                new CopyNeedSurvey(kubernetes, self).of(s, forced),
+                deletion(s, now));
         Permissions rights = s.rights();
         return new Situation(
                 failed.isEmpty() ? view : withoutStateOfFailedShards(view),
@@ -94,6 +98,27 @@ record AutomaticSurvey(Kubernetes kubernetes, MaintenanceRequest self, MemberSea
                 s.slots(),
                 s.recorded(),
                 s.remembered());
+    }
+
+    private Optional<PendingDeletion> deletion(Situation s, Instant now) throws KubernetesException {
+        if (self.deletion().isEmpty()) {
+            return Optional.empty();
+        }
+        boolean scaleDown = self.requestedBy().equals(Optional.of(LeaveRequest.Kind.ScaleDown));
+        return Optional.of(new PendingDeletion(self.deletion().get().phase(s.pod(), now), scaleDown ? scaledAway(s.view()) : Set.of()));
+    }
+
+    /** A look at one shard knows the nodes of the other shards only by their addresses. */
+    private Set<NodeId> scaledAway(ClusterView view) throws KubernetesException {
+        List<PodFacts> removed = new ArrayList<>();
+        for (PodFacts pod : kubernetes.pods(self.namespace())) {
+            Optional<String> set = pod.reach().statefulSet();
+            if (set.isPresent() && kubernetes.updateOf(self.namespace(), set.get()).filter(plan -> plan.removes(pod)).isPresent()) {
+                removed.add(pod);
+            }
+        }
+        return ids(view, m -> removed.stream()
+                .anyMatch(pod -> m.pod().isPresent() ? m.name().equals(pod.name()) : pod.at(m.address().host())));
     }
 
     /**

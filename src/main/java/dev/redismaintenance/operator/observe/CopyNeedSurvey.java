@@ -27,7 +27,7 @@ record CopyNeedSurvey(Kubernetes kubernetes, MaintenanceRequest self) {
                         && !p.terminating()
                         && !p.leave().drainable());
         Optional<Member> primary = s.node().flatMap(s.view()::primaryOf).filter(Member::voter);
-        boolean evicted = !self.requestedBy().equals(Optional.of(LeaveRequest.Kind.Update));
+        boolean evicted = !self.isUpdate() && self.deletion().isEmpty();
         boolean begun =
                 !s.transfers().isEmpty() || primary.filter(p -> hasSpare(s, p)).isPresent();
         if (pod.isEmpty() || primary.isEmpty() || !evicted || begun || !self.wants() || s.hasLeft()) {

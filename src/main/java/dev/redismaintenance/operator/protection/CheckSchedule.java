@@ -41,7 +41,7 @@ final class CheckSchedule {
     CheckSchedule(String name, WorkloadGroup group, Instant now) {
         this.spread = Duration.ofSeconds(Math.floorMod(name.hashCode(), SPREAD_SECONDS));
         this.firstSeen = now;
-        this.seen = group.workloads();
+        this.seen = group.watched();
         this.lastChange = now;
         this.lastCheck = now;
         this.forcedAt =
@@ -50,8 +50,8 @@ final class CheckSchedule {
 
     /** Returns whether a check is due. The caller then has to report its end. */
     synchronized boolean starts(WorkloadGroup group, Instant now) {
-        if (!group.workloads().equals(seen) || (hadReport && group.report().isEmpty())) {
-            seen = group.workloads();
+        if (!group.watched().equals(seen) || (hadReport && group.report().isEmpty())) {
+            seen = group.watched();
             lastChange = now;
             uncheckedSince = uncheckedSince.or(() -> Optional.of(now));
         }

@@ -55,7 +55,7 @@ public record ClusterCheck(
     Result run(String namespace, WorkloadGroup scheduled, boolean confirming, boolean mayWait)
             throws KubernetesException {
         if (scheduled.workloads().isEmpty()) {
-            api.delete(namespace, scheduled.report().orElseThrow());
+            endProtection(namespace, scheduled.report().orElseThrow(), scheduled.former());
             return Result.DONE;
         }
         if (!confirming && mayWait && isChanging(namespace, scheduled.pods())) {
@@ -83,12 +83,8 @@ public record ClusterCheck(
             throw KubernetesException.ofConflict("the workloads of the cluster have changed during the check", null);
         }
         if (!found.isNoCluster() || !group.workloads().stream().allMatch(OptedInWorkload::onlyByNamespace)) {
-            store(
-                    namespace,
-                    latest.report().isPresent()
-                            ? latest.report().get()
-                            : create(namespace, group.freeName(view, all), all),
-                    found);
+            StoredReport report = latest.report().isPresent() ? latest.report().get() : create(namespace, group.freeName(view, all), all);
+            store(namespace, report, new ProtectionStatus(report.status(), clock.instant()).of(found), found.workloads());
         } else if (latest.report().isPresent()) {
             api.delete(namespace, latest.report().get());
         }
@@ -96,7 +92,18 @@ public record ClusterCheck(
     }
 
     List<WorkloadGroup> groups(String namespace) {
-        return WorkloadGroup.of(api.workloads(namespace), api.reports(namespace));
+        return WorkloadGroup.of(api.workloads(namespace), api.reports(namespace)).stream()
+                .map(group -> group.workloads().isEmpty() ? group.withFormer(api.formerWorkloads(namespace)) : group)
+                .toList();
+    }
+
+    /** The report stays while the pods run and nothing says false, because the alert needs it. */
+    private void endProtection(String namespace, StoredReport report, List<OptedInWorkload> former) throws KubernetesException {
+        if (former.isEmpty()) {
+            api.delete(namespace, report);
+        } else {
+            store(namespace, report, new ProtectionStatus(report.status(), clock.instant()).ended(former), former);
+        }
     }
 
     private static List<String> names(WorkloadGroup group) {
@@ -182,16 +189,14 @@ public record ClusterCheck(
     }
 
     /** The warnings follow the write, so that only the operator pod whose write has succeeded publishes them. */
-    private void store(String namespace, StoredReport report, ProtectionStatus.Findings found)
+    private void store(String namespace, StoredReport report, ProtectedClusterStatus status, List<OptedInWorkload> workloads)
             throws KubernetesException {
-        ProtectionStatus next = new ProtectionStatus(report.status(), clock.instant());
-        ProtectedClusterStatus status = next.of(found);
         if (!report.status().equals(Optional.of(status))) {
             api.write(namespace, report, status);
         }
-        for (Kubernetes.Event warning : next.warnings(status)) {
+        for (Kubernetes.Event warning : new ProtectionStatus(report.status(), clock.instant()).warnings(status)) {
             LOG.warn("ProtectedCluster {}/{}: {}", namespace, report.name(), warning.message());
-            publish(namespace, found.workloads(), warning);
+            publish(namespace, workloads, warning);
         }
     }
 

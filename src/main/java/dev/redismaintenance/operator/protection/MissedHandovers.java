@@ -192,7 +192,8 @@ public final class MissedHandovers {
         String cause = pod.leave().request().isPresent()
                 ? "The webhook was holding it. Unless it has crashed or was deleted, a call of the webhook has failed; "
                         + "automatic.webhook.failurePolicy=Fail prevents that."
-                : "It was deleted, its server or worker has failed, or the webhook did not answer: see kubectl get protectedclusters.";
+                : "Its server or worker has failed, it was deleted or resized by force or while no replica could take over, "
+                        + "or the webhook did not answer: see kubectl get protectedclusters.";
         counter.run();
         LOG.warn("{}: {}{}", stop.namespace(), what, cause);
         // both operator pods publish the same event, which the API server keeps once

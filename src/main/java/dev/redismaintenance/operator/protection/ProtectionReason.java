@@ -20,6 +20,10 @@ public enum ProtectionReason {
             ConditionStatus.True,
             "A StatefulSet was recreated without the annotation, and keeps the protection of the pods that it has adopted.",
             "Add the annotation redis-maintenance.dev/automatic to its manifest: true keeps the protection, and false ends it."),
+    AnnotationRemoved(
+            ConditionStatus.False,
+            "The annotation redis-maintenance.dev/automatic was removed, so nothing holds the pods any more.",
+            "Add it to the manifest in Git or to the values of the chart: true restores the protection, and false ends this warning."),
     AutomaticMaintenanceOff(
             ConditionStatus.False,
             "The annotation has no effect, because the operator runs without automatic maintenance.",

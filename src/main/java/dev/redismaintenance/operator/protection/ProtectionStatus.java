@@ -137,6 +137,19 @@ record ProtectionStatus(Optional<ProtectedClusterStatus> before, Instant now) {
                 spares(found.view()));
     }
 
+    /** Returns the status of a cluster that has lost its annotation. Its servers are not asked any more. */
+    ProtectedClusterStatus ended(List<OptedInWorkload> former) {
+        return new ProtectedClusterStatus(
+                null,
+                former.stream().mapToInt(workload -> workload.pods().size()).sum(),
+                ProtectionReason.AnnotationRemoved.name(),
+                TimeText.of(now),
+                List.of(condition(PROTECTED, Judgement.of(ProtectionReason.AnnotationRemoved))),
+                former.stream().map(one -> new ProtectedClusterStatus.Workload(one.name(), null, null)).toList(),
+                List.of(),
+                null);
+    }
+
     /** A primary that has failed has no slots either, so a node that does not answer stays what it was. */
     private List<String> spares(ClusterView view) {
         List<String> earlier = before.map(ProtectedClusterStatus::spares).orElse(List.of());

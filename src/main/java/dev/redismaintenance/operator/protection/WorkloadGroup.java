@@ -24,9 +24,25 @@ import java.util.stream.Stream;
  * The workloads that are known to form one cluster, with its report. A report remembers them, because servers that cannot be read do not
  * tell. All methods are pure functions.
  *
- * @param workloads sorted by name; a report without any is obsolete
+ * @param workloads sorted by name
+ * @param former    those of a report without workloads that have lost their annotation. A report without either is obsolete
  */
-record WorkloadGroup(Optional<StoredReport> report, List<OptedInWorkload> workloads) {
+record WorkloadGroup(Optional<StoredReport> report, List<OptedInWorkload> workloads, List<OptedInWorkload> former) {
+
+    WorkloadGroup(Optional<StoredReport> report, List<OptedInWorkload> workloads) {
+        this(report, workloads, List.of());
+    }
+
+    /** @param all the former workloads of the namespace */
+    WorkloadGroup withFormer(List<OptedInWorkload> all) {
+        List<String> listed = report.stream().flatMap(one -> one.workloads().stream()).map(ProtectedClusterStatus.Workload::name).toList();
+        return new WorkloadGroup(report, workloads, all.stream().filter(one -> listed.contains(one.name())).toList());
+    }
+
+    /** Returns what a new check is due for if it changes. */
+    List<OptedInWorkload> watched() {
+        return workloads.isEmpty() ? former : workloads;
+    }
     /** Returns a group for each report, and one for each other workload. A workload in two reports belongs to the first. */
     static List<WorkloadGroup> of(List<OptedInWorkload> workloads, List<StoredReport> reports) {
         Map<String, OptedInWorkload> left = new TreeMap<>();

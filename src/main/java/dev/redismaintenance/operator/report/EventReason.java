@@ -50,15 +50,17 @@ public enum EventReason {
             + "message has the result of the check and the program that set the field."),
     PlacementAtRisk(Type.Warning, "Pods have returned to other workers, and the cluster can no longer lose every single worker. Failovers "
             + "cannot change that. The event is on the pod's StatefulSet or other controller, and names the pods to move."),
-    NotProtected(Type.Warning, "A cluster has the annotation, but nothing holds its pods. The message has the cause and the fix. This "
-            + "event is on the StatefulSet, as are NotDrainable, AnnotationMissing, StoppedWithoutHandover and UpdateHeld."),
+    NotProtected(Type.Warning, "A cluster has or had the annotation, but nothing holds its pods. The message has the cause and the fix. This "
+            + "event is on the StatefulSet, as are NotDrainable, AnnotationMissing, StoppedWithoutHandover, UpdateHeld and "
+            + "ScaleDownHeld."),
     NotDrainable(Type.Warning, "The drain of one of the cluster's workers would be held. The message has the cause and the fix."),
     NotResilient(Type.Warning, "The cluster would not survive the failure of one of its workers or zones. The message has the repair."),
     AnnotationMissing(Type.Warning, "The StatefulSet was recreated without the annotation. It stays protected until that says true or "
             + "false."),
-    StoppedWithoutHandover(Type.Warning, "A protected primary or last copy has stopped although it was not released: it was deleted, it "
-            + "has crashed, its worker has failed, or the webhook did not answer."),
+    StoppedWithoutHandover(Type.Warning, "A protected primary or last copy has stopped without a handover: it was deleted or scaled "
+            + "away while no replica could take over, it has crashed, its worker has failed, or the webhook did not answer."),
     UpdateHeld(Type.Normal, "The webhook has held a rolling update for about a minute or longer. The message says what it waits for."),
+    ScaleDownHeld(Type.Warning, "A scale-down would destroy the last copy of a shard. The message has the command that moves its slots."),
     MissingPermission(Type.Warning, "The operator lacks a permission that it needs to start, to write the status, or to uncordon a "
             + "worker. The message has the verb and the resource. Other missing permissions are a reason of Ready."),
     ApiServerRefuses(Type.Warning, "The API server refuses a write that no status can report: the finalizer, the uncordoning of a "

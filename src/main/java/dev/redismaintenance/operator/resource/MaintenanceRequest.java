@@ -5,6 +5,7 @@ import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.api.NodeMaintenanceSpec;
 import dev.redismaintenance.cluster.node.ServerRun;
 import dev.redismaintenance.cluster.pod.LeaveRequest;
+import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.text.TimeText;
 import dev.redismaintenance.gate.Overrides;
 import dev.redismaintenance.operator.resource.ProgressRecord.Fact;
@@ -59,6 +60,7 @@ public record MaintenanceRequest(
      * @param turn the place of a pod among those of its worker
      * @param deadline the program that removes the worker waits only for minutes
      * @param podUid tells a single pod that was asked to leave from its successor
+     * @param deletion present if the request waits only for a failover
      */
     public record Origin(
             boolean automatic,
@@ -67,6 +69,7 @@ public record MaintenanceRequest(
             int turn,
             boolean deadline,
             Optional<String> podUid,
+            Optional<DeletionRequest> deletion,
             Overrides overrides) {}
 
     /**
@@ -141,6 +144,7 @@ public record MaintenanceRequest(
                         Children.turn(m),
                         Automatic.hasDeadline(m),
                         Automatic.podUid(m),
+                        Automatic.requestedBy(m).filter(LeaveRequest.Kind::isDeletion).map(kind -> DeletionRequest.read(m)),
                         OverrideRequest.of(m)),
                 owner,
                 new State(
@@ -160,15 +164,24 @@ public record MaintenanceRequest(
         NodeMaintenanceSpec spec = new NodeMaintenanceSpec();
         spec.setNodeName(worker);
         Optional<LeaveRequest.Kind> kind = Optional.of(LeaveRequest.Kind.Drain).filter(drain -> webhook);
-        Origin origin = new Origin(true, kind, Scope.MACHINE, 0, false, Optional.empty(), Overrides.NONE);
+        Origin origin = new Origin(true, kind, Scope.MACHINE, 0, false, Optional.empty(), Optional.empty(), Overrides.NONE);
         return new MaintenanceRequest(
                 namespace, worker, worker, TimeText.of(now), spec, origin, Optional.empty(), State.UNSAVED);
+    }
+
+    /** Returns the request that a deletion, a resize or a scale-down of the pod would make. */
+    public static MaintenanceRequest deletionOf(String namespace, PodFacts pod, LeaveRequest.Kind kind, Instant now) {
+        NodeMaintenanceSpec spec = new NodeMaintenanceSpec();
+        spec.setPodName(pod.name());
+        Origin origin = new Origin(true, Optional.of(kind), Scope.MOVE, 0, false, Optional.of(pod.uid()),
+                Optional.of(DeletionRequest.of(pod, now)), Overrides.NONE);
+        return new MaintenanceRequest(namespace, pod.name(), pod.uid(), TimeText.of(now), spec, origin, Optional.empty(), State.UNSAVED);
     }
 
     /** Returns what this request of a worker asks of one of its pods. */
     public MaintenanceRequest forPod(String pod) {
         Origin last = new Origin(
-                automatic(), requestedBy(), Scope.PART, Integer.MAX_VALUE, false, Optional.empty(), Overrides.NONE);
+                automatic(), requestedBy(), Scope.PART, Integer.MAX_VALUE, false, Optional.empty(), Optional.empty(), Overrides.NONE);
         return new MaintenanceRequest(
                 namespace,
                 name + "-" + pod,
@@ -280,6 +293,10 @@ public record MaintenanceRequest(
 
     public Optional<LeaveRequest.Kind> requestedBy() {
         return origin.requestedBy();
+    }
+
+    public Optional<DeletionRequest> deletion() {
+        return origin.deletion().filter(request -> !isOfWorker());
     }
 
     public Scope scope() {

@@ -20,6 +20,7 @@ import java.util.Set;
  * although its maintenance may be kept for the next attempt.</li>
  * <li>An update counts while the pod is outdated, because the controller's pauses between attempts grow to 1,000 seconds. The controller
  * replaces one pod at a time, so only its latest request counts.</li>
+ * <li>A scale-down counts while the StatefulSet does not want the pod.</li>
  * </ul>
  *
  * @param pods    all that have opted in
@@ -30,6 +31,8 @@ public record LeaveRequests(
         List<PodFacts> pods, Set<String> leaving, Map<String, UpdatePlan> updates, Duration requestFor, Instant now) {
     /** The controller tries to delete a pod before it writes the new revision to the status of the StatefulSet. */
     private static final Duration STATUS_LAG = Duration.ofSeconds(5);
+
+    private static final Set<LeaveRequest.Kind> BY_CONTROLLER = Set.of(LeaveRequest.Kind.Update, LeaveRequest.Kind.ScaleDown);
 
     /** A pod with a request that counts. */
     public record Asked(PodFacts pod, LeaveRequest.Kind kind, Instant at) {
@@ -49,8 +52,7 @@ public record LeaveRequests(
     public List<PodFacts> lapsed() {
         return recorded().stream()
                 .filter(asked -> !counts(asked))
-                .filter(asked ->
-                        asked.kind() != LeaveRequest.Kind.Update || age(asked).compareTo(STATUS_LAG) >= 0)
+                .filter(asked -> !BY_CONTROLLER.contains(asked.kind()) || age(asked).compareTo(STATUS_LAG) >= 0)
                 .map(Asked::pod)
                 .toList();
     }
@@ -70,15 +72,17 @@ public record LeaveRequests(
                 recent && asked.pod().kubernetesNode().filter(leaving::contains).isPresent();
             case Eviction -> recent;
             case Update -> outdated(asked.pod()) && isLatest(asked);
+            case ScaleDown -> plan(asked.pod()).filter(plan -> plan.removes(asked.pod())).isPresent();
+            case Deletion, Resize -> false;
         };
     }
 
     private boolean outdated(PodFacts pod) {
-        return pod.reach()
-                .statefulSet()
-                .map(updates::get)
-                .filter(plan -> plan.outdated(pod))
-                .isPresent();
+        return plan(pod).filter(plan -> plan.outdated(pod)).isPresent();
+    }
+
+    private Optional<UpdatePlan> plan(PodFacts pod) {
+        return pod.reach().statefulSet().map(updates::get);
     }
 
     private boolean isLatest(Asked asked) {

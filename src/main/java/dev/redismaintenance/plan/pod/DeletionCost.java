@@ -214,7 +214,7 @@ public enum DeletionCost {
         return s.begun() ? COPY : NOTHING;
     }
 
-    private static boolean movesSlots(ClusterView view, NodeId node) {
+    static boolean movesSlots(ClusterView view, NodeId node) {
         return view.openSlots().stream()
                         .anyMatch(slot ->
                                 slot.source().equals(node) || slot.target().equals(node))

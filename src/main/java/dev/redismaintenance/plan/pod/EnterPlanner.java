@@ -58,6 +58,8 @@ import java.util.stream.Stream;
  *     machine have still to follow, it waits for them ({@link Scope}).</li>
  * </ol>
  *
+ * <p>Until the server of a pod that is deleted has stopped, {@link DeletionPlanner} decides in place of all but the first and third step.
+ *
  * <p>Properties: a pure function; each step is decided from a fresh view alone, so it may be cut and repeated anywhere; every
  * disruptive step (8, 9) asks all gates again for the view after it; a refusal before step 3 has changed nothing.
  */
@@ -76,6 +78,11 @@ public final class EnterPlanner {
 
     public static Decision decide(Situation situation, Request request) {
         EnterPlanner planner = new EnterPlanner(situation, request);
+        Optional<DeletionPlanner> deletion = DeletionPlanner.of(situation).filter(pending -> !pending.isOver());
+        if (deletion.isPresent()) {
+            return deletion.get().obstacle(request.podName()).or(planner::find).or(planner::snapshot)
+                    .orElseGet(() -> deletion.get().next(request.podName()));
+        }
         Decision next = Stream.<Supplier<Optional<Decision>>>of(
                         planner::find, planner::admit, planner::snapshot, planner::close, planner::unreadable, planner::stopMoves,
                         planner::reunite, planner::mend,

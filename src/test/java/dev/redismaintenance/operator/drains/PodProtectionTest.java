@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.redismaintenance.cluster.pod.DisruptionApproval;
 import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.pod.ScaleDown;
 import dev.redismaintenance.kubernetes.ProtectedPods;
 import dev.redismaintenance.memory.Topology;
 import dev.redismaintenance.operator.simulation.world.World;
@@ -45,6 +46,16 @@ class PodProtectionTest {
         }
 
         @Override
+        public Optional<ScaleDown> scaleDown(String namespace, String pod) {
+            return Optional.empty();
+        }
+
+        @Override
+        public Optional<String> whyNotDrainable(String namespace, PodFacts pod) {
+            return Optional.empty();
+        }
+
+        @Override
         public boolean isLeaving(String kubernetesNode) {
             return false;
         }
@@ -81,8 +92,9 @@ class PodProtectionTest {
 
     private static Optional<String> ask(PodProtection protection, Disruption.Kind kind) {
         return protection
-                .refusal(new Disruption("cache", POD, Optional.empty(), kind, false, false), PATIENCE)
-                .join();
+                .answer(new Disruption("cache", POD, Optional.empty(), kind, false, false), PATIENCE)
+                .join()
+                .refusal();
     }
 
     private DisruptionApproval approval() {
@@ -131,12 +143,12 @@ class PodProtectionTest {
         Disruption eviction = new Disruption("cache", POD, Optional.empty(), Disruption.Kind.EVICTION, false, false);
 
         for (int attempt = 1; attempt <= 2; attempt++) {
-            var first = protection.refusal(eviction, Duration.ofMinutes(1));
-            var second = protection.refusal(eviction, Duration.ofMinutes(1));
+            var first = protection.answer(eviction, Duration.ofMinutes(1));
+            var second = protection.answer(eviction, Duration.ofMinutes(1));
             queued.forEach(Runnable::run);
             queued.clear();
 
-            assertEquals(Optional.empty(), first.join().or(second::join));
+            assertEquals(Optional.empty(), first.join().refusal().or(second.join()::refusal));
             assertEquals(attempt, checks.get());
         }
     }
@@ -169,7 +181,7 @@ class PodProtectionTest {
     @Test
     void a_dry_run_of_a_released_pod_passes_and_writes_nothing() {
         Disruption dryRun = new Disruption("cache", POD, Optional.empty(), Disruption.Kind.EVICTION, true, false);
-        assertEquals(Optional.empty(), withChecksOf(0).refusal(dryRun, PATIENCE).join());
+        assertEquals(Optional.empty(), withChecksOf(0).answer(dryRun, PATIENCE).join().refusal());
         assertEquals(0, world.kubernetes.writes());
     }
 }

@@ -78,6 +78,7 @@ class RequestOrderTest {
                         1,
                         false,
                         Optional.empty(),
+                        Optional.empty(),
                         Overrides.NONE),
                 owner,
                 new State(

@@ -88,8 +88,9 @@ public final class HeldStatefulSet implements AutoCloseable {
                 .atMost(PATIENCE)
                 .pollInterval(Duration.ofMillis(500))
                 .until(
-                        () -> webhook.refusal(request, Duration.ofSeconds(5))
+                        () -> webhook.answer(request, Duration.ofSeconds(5))
                                 .join()
+                                .refusal()
                                 .orElse(""),
                         wanted);
     }

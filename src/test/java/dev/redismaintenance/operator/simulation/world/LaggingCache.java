@@ -2,6 +2,7 @@ package dev.redismaintenance.operator.simulation.world;
 
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.pod.ScaleDown;
 import dev.redismaintenance.cluster.pod.UpdatePlan;
 import dev.redismaintenance.kubernetes.DrainInput;
 import dev.redismaintenance.kubernetes.Kubernetes;
@@ -187,6 +188,16 @@ final class LaggingCache implements DrainInput {
     @Override
     public boolean isKept(String inNamespace, PodFacts pod) {
         return !isScaledAway(inNamespace, pod.name());
+    }
+
+    @Override
+    public Optional<ScaleDown> scaleDown(String inNamespace, String pod) {
+        return Optional.of(namespace.scaleDown).filter(how -> isScaledAway(inNamespace, pod));
+    }
+
+    @Override
+    public Optional<String> whyNotDrainable(String inNamespace, PodFacts pod) {
+        return pod.kubernetesNode().map(namespace.notDrainable::get);
     }
 
     @Override

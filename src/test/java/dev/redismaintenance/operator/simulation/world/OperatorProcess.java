@@ -114,7 +114,7 @@ public final class OperatorProcess {
     /** Returns the webhook's answer, or empty if the call fails. */
     Optional<Optional<String>> call(Disruption request) {
         List<Optional<String>> answers = new ArrayList<>();
-        whileRunning(() -> answers.add(protection.refusal(request, PATIENCE).join()));
+        whileRunning(() -> answers.add(protection.answer(request, PATIENCE).join().refusal()));
         return answers.stream().filter(answer -> runs()).findFirst();
     }
 

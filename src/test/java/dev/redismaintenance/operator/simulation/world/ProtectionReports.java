@@ -27,6 +27,9 @@ import java.util.stream.Collectors;
 /** The ProtectedClusters of a {@link SharedNamespace}, with the monitors that write them. A test sets what a dry-run eviction meets. */
 public final class ProtectionReports implements ProtectionApi {
     public final Set<String> notAnnotated = new HashSet<>();
+    /** Those of {@link #notAnnotated} that do not say false. */
+    public final Set<String> annotationRemoved = new HashSet<>();
+
     public final Set<String> inherited = new HashSet<>();
     public final List<String> probed = new ArrayList<>();
     public EvictionProbe.Answer answer = EvictionProbe.Answer.HELD_BY_WEBHOOK;
@@ -112,6 +115,14 @@ public final class ProtectionReports implements ProtectionApi {
                         inherited.contains(name),
                         Optional.empty(),
                         byName.get(name)))
+                .toList();
+    }
+
+    @Override
+    public List<OptedInWorkload> formerWorkloads(String in) {
+        return annotationRemoved.stream()
+                .filter(notAnnotated::contains)
+                .map(name -> new OptedInWorkload(name, Optional.empty(), false, Optional.empty(), namespace.pods.all()))
                 .toList();
     }
 

@@ -10,6 +10,7 @@ import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.cluster.pod.DisruptionApproval;
 import dev.redismaintenance.cluster.pod.LeaveRequest;
 import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.pod.ScaleDown;
 import dev.redismaintenance.kubernetes.Machine;
 import dev.redismaintenance.memory.CallCounter;
 import dev.redismaintenance.memory.Flavour;
@@ -50,6 +51,10 @@ public final class SharedNamespace {
     public final World world;
     public final OperatorPods operators = new OperatorPods(this);
     public final Set<String> scaledDown = new HashSet<>();
+    /** The workers that the last verdict calls not drainable, with the cause. */
+    public final Map<String, String> notDrainable = new TreeMap<>();
+
+    public ScaleDown scaleDown = new ScaleDown(false, false);
     public final Pods pods;
     public final InMemoryKubernetes kubernetes;
     public final PausedMoves moves = new PausedMoves();

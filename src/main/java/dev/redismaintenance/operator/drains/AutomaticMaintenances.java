@@ -1,0 +1,85 @@
+package dev.redismaintenance.operator.drains;
+
+import dev.redismaintenance.api.NodeMaintenance;
+import dev.redismaintenance.api.NodeMaintenanceSpec;
+import dev.redismaintenance.cluster.pod.LeaveRequest;
+import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.kubernetes.Kubernetes;
+import dev.redismaintenance.kubernetes.KubernetesException;
+import dev.redismaintenance.operator.resource.Automatic;
+import dev.redismaintenance.operator.resource.Children;
+import dev.redismaintenance.operator.resource.ProgressReader;
+import dev.redismaintenance.plan.Stage;
+import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** Creates the automatic NodeMaintenances of a namespace. Each has the finalizer from its creation, which saves the write of the SDK. */
+record AutomaticMaintenances(Kubernetes kubernetes, String namespace) {
+
+    /** The drain evicts the pods. The maintenance evicts one only if its shard cannot leave otherwise. */
+    void createForWorker(String worker, String why, boolean webhook, boolean deadline) throws KubernetesException {
+        NodeMaintenanceSpec spec = new NodeMaintenanceSpec();
+        spec.setNodeName(worker);
+        spec.setReason(why);
+        create(worker, spec, Optional.of(LeaveRequest.Kind.Drain).filter(kind -> webhook),
+                deadline ? Map.of(Automatic.DEADLINE, "true") : Map.of());
+    }
+
+    void createForPod(PodFacts pod, LeaveRequest.Kind kind, Map<String, String> annotations) throws KubernetesException {
+        NodeMaintenanceSpec spec = new NodeMaintenanceSpec();
+        spec.setPodName(pod.name());
+        spec.setReason(why(pod, kind));
+        create(pod.name(), spec, Optional.of(kind), annotations);
+    }
+
+    static String why(PodFacts pod, LeaveRequest.Kind kind) {
+        String controller = "the StatefulSet " + pod.reach().statefulSet().orElse("");
+        return switch (kind) {
+            case Drain -> "worker " + pod.kubernetesNode().orElse("") + " is being drained";
+            case Eviction -> "pod " + pod.name() + " is to be evicted";
+            case Update -> controller + " updates pod " + pod.name();
+            case Deletion -> "pod " + pod.name() + " is to be deleted";
+            case Resize -> "a resize restarts the server of pod " + pod.name();
+            case ScaleDown -> controller + " scales pod " + pod.name() + " away";
+        };
+    }
+
+    private void create(String target, NodeMaintenanceSpec spec, Optional<LeaveRequest.Kind> kind, Map<String, String> annotations)
+            throws KubernetesException {
+        NodeMaintenance m = new NodeMaintenance();
+        m.setSpec(spec);
+        m.setMetadata(new ObjectMetaBuilder()
+                .withNamespace(namespace)
+                .withName(freeName(target))
+                .withLabels(Automatic.labels(kind))
+                .addToAnnotations(annotations)
+                .withFinalizers(Children.FINALIZER)
+                .build());
+        kubernetes.createMaintenance(m);
+    }
+
+    /**
+     * Returns the name of the Node or pod, unless another maintenance has it. The name of an automatic one for this Node counts as free
+     * unless that is ending, so that the API server refuses a second one during an upgrade from a version that creates them without the
+     * Lease.
+     */
+    private String freeName(String wanted) throws KubernetesException {
+        Set<String> names = kubernetes.maintenances(namespace).stream()
+                .filter(m -> !(Automatic.is(m)
+                        && !m.isMarkedForDeletion()
+                        && ProgressReader.of(m) != Stage.RETURN_STALLED
+                        && wanted.equals(m.getSpec().getNodeName())))
+                .map(m -> m.getMetadata().getName())
+                .collect(Collectors.toSet());
+        Stream<String> numbered = IntStream.iterate(2, i -> i + 1).mapToObj(i -> wanted + "-automatic-" + i);
+        return Stream.concat(Stream.of(wanted, wanted + "-automatic"), numbered)
+                .filter(name -> !names.contains(name))
+                .findFirst()
+                .orElseThrow();
+    }
+}

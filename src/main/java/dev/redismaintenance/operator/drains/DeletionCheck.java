@@ -1,0 +1,180 @@
+package dev.redismaintenance.operator.drains;
+
+import dev.redismaintenance.cluster.pod.LeaveRequest;
+import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.pod.ScaleDown;
+import dev.redismaintenance.cluster.view.Member;
+import dev.redismaintenance.kubernetes.Kubernetes;
+import dev.redismaintenance.kubernetes.KubernetesException;
+import dev.redismaintenance.kubernetes.ProtectedPods;
+import dev.redismaintenance.operator.observe.ShardSurvey;
+import dev.redismaintenance.operator.report.EventReason;
+import dev.redismaintenance.operator.resource.DeletionRequest;
+import dev.redismaintenance.operator.resource.MaintenanceRequest;
+import dev.redismaintenance.plan.PendingDeletion;
+import dev.redismaintenance.plan.Reason;
+import dev.redismaintenance.plan.Situation;
+import dev.redismaintenance.plan.pod.DeletionCost;
+import dev.redismaintenance.plan.pod.DeletionPlanner;
+import dev.redismaintenance.plan.pod.ScaleDownLoss;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Looks once at a deletion, a resize or a scale-down, and creates the NodeMaintenance that fails the shard over. It keeps no state. So any
+ * operator pod can go on with a request, and the time limit also holds if the API server calls again after a conflict.
+ */
+public record DeletionCheck(ProtectedPods pods, Kubernetes kubernetes, ShardSurvey shards, LeaveRequestRecorder requests, Clock clock) {
+
+    /** With the time for the last check, a deletion stays below the ten seconds that the manual promises. */
+    public static final Duration LONGEST_WAIT = Duration.ofSeconds(7);
+
+    private static final Logger LOG = LoggerFactory.getLogger(DeletionCheck.class);
+
+    /** What one look has found. */
+    public sealed interface Result {
+        /** A failover is under way. */
+        record Pending() implements Result {}
+
+        /** The pod has given its shard away. */
+        record HandedOver() implements Result {}
+
+        /** There is nothing to wait for. */
+        record Decided(AdmissionResponse response) implements Result {}
+    }
+
+    /** Tells from the caches whether the request needs a look. It does not block. */
+    public boolean concerns(Disruption request) {
+        boolean optedIn = pods.find(request.namespace(), request.pod())
+                .map(pod -> request.kind() == Disruption.Kind.CONTROLLER_DELETION || pods.wouldHold(request.namespace(), pod))
+                .orElse(false);
+        return optedIn && !request.dryRun();
+    }
+
+    /** It waits for no server beyond the deadline. */
+    public Result look(Disruption request, Instant deadline) throws KubernetesException {
+        List<MaintenanceRequest> all = MaintenanceRequest.of(kubernetes.maintenances(request.namespace()));
+        boolean starts = pods.find(request.namespace(), request.pod())
+                .flatMap(pod -> maintenanceOf(pod, all))
+                .filter(m -> !m.hasBegun() && !hasFailed(m))
+                .isPresent();
+        if (starts) {
+            return new Result.Pending();
+        }
+        Optional<PodFacts> pod = kubernetes.pod(request.namespace(), request.pod()).filter(found -> stopsServer(request, found));
+        if (pod.isEmpty()) {
+            return new Result.Decided(AdmissionResponse.allowed());
+        }
+        Optional<MaintenanceRequest> own = maintenanceOf(pod.get(), all);
+        MaintenanceRequest asked = MaintenanceRequest.deletionOf(request.namespace(), pod.get(), kind(request), clock.instant());
+        Optional<Situation> seen = shards.look(own.orElse(asked), all, pod.get(), deadline);
+        return seen.isPresent() ? decide(request, seen.get(), own) : new Result.Pending();
+    }
+
+    private static boolean stopsServer(Disruption request, PodFacts pod) {
+        boolean restarts = request.kind() != Disruption.Kind.RESIZE
+                || pod.reach().container().name().map(request.restarted()::contains).orElse(true);
+        // a scale-down can also destroy the files of a server that is down
+        boolean hasData = !pod.containerIsDown()
+                || (request.kind() == Disruption.Kind.CONTROLLER_DELETION && pod.running() && pod.mayHaveStoredData());
+        return restarts && hasData && request.uid().map(pod.uid()::equals).orElse(true) && !pod.terminating() && !pod.leave().overridden();
+    }
+
+    private Optional<MaintenanceRequest> maintenanceOf(PodFacts pod, List<MaintenanceRequest> all) {
+        return all.stream()
+                .filter(m -> m.wants() && m.deletion()
+                        .filter(deletion -> deletion.phase(Optional.of(pod), clock.instant()) == PendingDeletion.Phase.WAITING)
+                        .isPresent())
+                .max(MaintenanceRequest.OLDEST_FIRST);
+    }
+
+    private boolean hasFailed(MaintenanceRequest m) {
+        return m.stage().stalled() || !clock.instant().isBefore(m.deletion().orElseThrow().at().plus(LONGEST_WAIT));
+    }
+
+    private Result decide(Disruption request, Situation s, Optional<MaintenanceRequest> own) throws KubernetesException {
+        DeletionPlanner planner = DeletionPlanner.of(s).orElseThrow();
+        if (own.isEmpty() && (planner.replacement().isPresent() || planner.mayBePromoted())) {
+            PodFacts pod = s.pod().orElseThrow();
+            new AutomaticMaintenances(kubernetes, request.namespace())
+                    .createForPod(pod, kind(request), DeletionRequest.of(pod, clock.instant()).annotations());
+            return new Result.Pending();
+        }
+        if (planner.isPrimary() && own.filter(m -> !hasFailed(m)).isPresent()) {
+            return new Result.Pending();
+        }
+        Optional<ScaleDown> scaleDown = pods.scaleDown(request.namespace(), request.pod())
+                .filter(any -> request.kind() == Disruption.Kind.CONTROLLER_DELETION);
+        Optional<ScaleDownLoss> loss = scaleDown.flatMap(how -> ScaleDownLoss.of(s, how));
+        if (loss.isPresent()) {
+            return new Result.Decided(answer(request, s.pod().orElseThrow(), loss.get()));
+        }
+        Optional<String> warning = whyNoHandover(s, planner, own).map(why -> withoutHandover(request, why));
+        return warning.isEmpty() && own.isPresent() ? new Result.HandedOver() : new Result.Decided(new AdmissionResponse.Allowed(warning));
+    }
+
+    private static Optional<String> whyNoHandover(Situation s, DeletionPlanner planner, Optional<MaintenanceRequest> own) {
+        if (s.target().filter(Member::reachable).isEmpty()) {
+            boolean noCluster = s.trouble().filter(cause -> cause.reason() == Reason.NotAClusterMember).isPresent();
+            return Optional.of("the operator cannot read its server").filter(why -> !noCluster);
+        }
+        if (!planner.isPrimary()) {
+            return Optional.of("it may be the last copy of its shard").filter(why -> DeletionCost.of(s) == DeletionCost.LAST_COPY);
+        }
+        return Optional.of(own.filter(m -> planner.replacement().isPresent())
+                .map(m -> "the failover has not succeeded in time. See kubectl get events -n " + m.namespace())
+                .orElse("it is a primary, and no replica that stays is in sync"));
+    }
+
+    /** The StatefulSet controller shows no warning, and its own events soon name old causes ({@link HeldUpdates}). */
+    private AdmissionResponse answer(Disruption request, PodFacts pod, ScaleDownLoss loss) {
+        if (!loss.forGood()) {
+            publish(request, pod, EventReason.StoppedWithoutHandover.event(loss.message(), pod.uid()));
+            return AdmissionResponse.warning(loss.message());
+        }
+        String message = "The scale-down waits for pod " + pod.name() + " because " + loss.message();
+        publish(request, pod, EventReason.ScaleDownHeld.event(message, HeldUpdates.occasion(clock.instant())));
+        return refusal(request, loss.message());
+    }
+
+    private void publish(Disruption request, PodFacts pod, Kubernetes.Event event) {
+        try {
+            kubernetes.controllerEvent(request.namespace(), pod, event);
+        } catch (KubernetesException e) {
+            LOG.warn("{}: {} No event can say so: {}", request.namespace(), event.message(), e.getMessage());
+        }
+    }
+
+    /**
+     * Returns the answer if a request has no result within its call. Only the StatefulSet controller can be asked to come back.
+     *
+     * @param cause a clause after "because"
+     */
+    public AdmissionResponse undecided(Disruption request, String cause) {
+        boolean toZero = pods.scaleDown(request.namespace(), request.pod()).filter(ScaleDown::toZero).isPresent();
+        return request.kind().isOnlyDelayed() || toZero ? AdmissionResponse.warning(withoutHandover(request, cause)) : refusal(request, cause);
+    }
+
+    /** The note on the pod keeps the controller asking. */
+    private AdmissionResponse refusal(Disruption request, String cause) {
+        pods.find(request.namespace(), request.pod()).ifPresent(pod -> requests.record(request.namespace(), pod, LeaveRequest.Kind.ScaleDown));
+        return AdmissionResponse.waits(request.pod(), cause, false);
+    }
+
+    private static String withoutHandover(Disruption request, String cause) {
+        return "pod " + request.pod() + " stops without a handover, because " + cause;
+    }
+
+    private static LeaveRequest.Kind kind(Disruption request) {
+        return switch (request.kind()) {
+            case CONTROLLER_DELETION -> LeaveRequest.Kind.ScaleDown;
+            case RESIZE -> LeaveRequest.Kind.Resize;
+            default -> LeaveRequest.Kind.Deletion;
+        };
+    }
+}

@@ -1,0 +1,21 @@
+package dev.redismaintenance.operator.drains;
+
+import dev.redismaintenance.kubernetes.ProtectedPods;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Chooses the policy for a request.
+ *
+ * @param holds  answers evictions and updates, which wait for as long as it takes
+ * @param delays answers deletions, resizes and scale-downs, which wait only for a failover
+ */
+public record DisruptionRouter(ProtectedPods pods, DisruptionPolicy holds, DisruptionPolicy delays) implements DisruptionPolicy {
+
+    @Override
+    public CompletableFuture<AdmissionResponse> answer(Disruption disruption, Duration patience) {
+        boolean scaleDown = disruption.kind() == Disruption.Kind.CONTROLLER_DELETION
+                && pods.scaleDown(disruption.namespace(), disruption.pod()).isPresent();
+        return (scaleDown || disruption.kind().isOnlyDelayed() ? delays : holds).answer(disruption, patience);
+    }
+}

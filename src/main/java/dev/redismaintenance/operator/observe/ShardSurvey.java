@@ -1,0 +1,62 @@
+package dev.redismaintenance.operator.observe;
+
+import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.view.ClusterView;
+import dev.redismaintenance.cluster.view.Member;
+import dev.redismaintenance.kubernetes.Kubernetes;
+import dev.redismaintenance.kubernetes.KubernetesException;
+import dev.redismaintenance.operator.memory.ServerAnswers;
+import dev.redismaintenance.operator.resource.MaintenanceRequest;
+import dev.redismaintenance.plan.Situation;
+import java.time.Clock;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+
+/**
+ * Observes the shard of a pod within a call of the webhook. Any operator process can do this, with or without the Lease. It asks the
+ * servers of that shard, and reads their pods.
+ *
+ * @param surveys each has an empty memory, because its partial view must not count as an observation of the cluster
+ */
+public record ShardSurvey(Kubernetes kubernetes, Supplier<ReleaseSurvey> surveys, Executor questions, Clock clock) {
+
+    /**
+     * Returns empty if the cache lags behind the given pod. It waits for no server beyond the deadline.
+     *
+     * @param asked the request of the pod, or that of its worker
+     * @param all   the requests of the namespace
+     */
+    public Optional<Situation> look(MaintenanceRequest asked, List<MaintenanceRequest> all, PodFacts pod, Instant deadline)
+            throws KubernetesException {
+        ReleaseSurvey survey = surveys.get();
+        Observer.Round round = survey.observer()
+                .begin(all, clock.instant(), new ServerAnswers(new TimeLimitedReader(questions, clock, deadline)));
+        Situation seen = survey.look(asked, pod.name(), round).situation();
+        boolean same = seen.pod()
+                .filter(cached -> cached.uid().equals(pod.uid()) && cached.reach().started().equals(pod.reach().started()))
+                .isPresent();
+        return same ? Optional.of(withFreshPods(asked.namespace(), seen, pod)) : Optional.empty();
+    }
+
+    /** The cache may not show yet that another pod of the shard is terminating, or has the label. */
+    private Situation withFreshPods(String namespace, Situation s, PodFacts own) throws KubernetesException {
+        ClusterView view = s.view();
+        List<Member> others = s.primary().stream()
+                .flatMap(primary -> s.view().shardOf(primary.id()))
+                .filter(m -> m.reachable()
+                        && m.pod().filter(pod -> !pod.name().equals(own.name())).isPresent())
+                .toList();
+        for (Member member : others) {
+            Optional<PodFacts> fresh = kubernetes.pod(namespace, member.name());
+            view = fresh.filter(pod ->
+                                    pod.uid().equals(member.pod().orElseThrow().uid()))
+                            .isPresent()
+                    ? view.with(member.id(), cached -> fresh.get())
+                    : view.without(member.id());
+        }
+        return s.with(view).with(s.subject().in(Optional.of(own)));
+    }
+}

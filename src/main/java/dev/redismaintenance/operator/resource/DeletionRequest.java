@@ -1,0 +1,55 @@
+package dev.redismaintenance.operator.resource;
+
+import dev.redismaintenance.api.NodeMaintenance;
+import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.text.TimeText;
+import dev.redismaintenance.plan.PendingDeletion.Phase;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * A deletion, a resize or a scale-down, as its NodeMaintenance records it. The pod is left unchanged, because a request that names a
+ * resourceVersion would otherwise end in a conflict ({@code Store.Update} and {@code Store.Delete} in the API server).
+ *
+ * @param at      when the webhook got the request
+ * @param started tells the server from its next run in the same pod
+ */
+public record DeletionRequest(String podUid, Instant at, Instant started) {
+
+    /** The kubelet restarts a container within seconds of its resize, unless the worker lacks the room. */
+    public static final Duration LIFETIME = Duration.ofSeconds(60);
+
+    private static final String AT = "redis-maintenance.dev/requested-at";
+    private static final String STARTED = "redis-maintenance.dev/server-started";
+
+    public static DeletionRequest of(PodFacts pod, Instant now) {
+        return new DeletionRequest(pod.uid(), now, pod.reach().started().orElse(Instant.EPOCH));
+    }
+
+    /** A garbled time counts as long ago, so that the maintenance ends. */
+    static DeletionRequest read(NodeMaintenance m) {
+        return new DeletionRequest(Automatic.podUid(m).orElse(""), time(m, AT), time(m, STARTED));
+    }
+
+    private static Instant time(NodeMaintenance m, String annotation) {
+        return Intent.annotation(m, annotation).filter(TimeText::isTime).map(Instant::parse).orElse(Instant.EPOCH);
+    }
+
+    public Map<String, String> annotations() {
+        return Map.of(Automatic.POD_UID, podUid, AT, at.toString(), STARTED, started.toString());
+    }
+
+    /** Returns whether the pod has the very run of the server that the request means. */
+    public boolean means(PodFacts pod) {
+        return pod.uid().equals(podUid) && pod.reach().started().orElse(Instant.EPOCH).equals(started);
+    }
+
+    public Phase phase(Optional<PodFacts> pod, Instant now) {
+        if (pod.filter(found -> means(found) && !found.terminating()).isEmpty()) {
+            return Phase.STOPPED;
+        }
+        return Duration.between(at, now).abs().compareTo(LIFETIME) < 0 ? Phase.WAITING : Phase.EXPIRED;
+    }
+}

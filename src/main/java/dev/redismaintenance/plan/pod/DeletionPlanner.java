@@ -1,0 +1,119 @@
+package dev.redismaintenance.plan.pod;
+
+import dev.redismaintenance.cluster.NodeId;
+import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.view.ClusterView;
+import dev.redismaintenance.cluster.view.Member;
+import dev.redismaintenance.plan.AutomaticRequest;
+import dev.redismaintenance.plan.Decision;
+import dev.redismaintenance.plan.Decisions;
+import dev.redismaintenance.plan.PendingDeletion;
+import dev.redismaintenance.plan.PendingDeletion.Phase;
+import dev.redismaintenance.plan.Reason;
+import dev.redismaintenance.plan.Situation;
+import dev.redismaintenance.plan.Step;
+import dev.redismaintenance.plan.replica.Candidates;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Plans the failover before a deletion, a resize or a scale-down. The server stops within seconds whatever is decided here, and an election
+ * would then make the same change with a loss. So the failover waits for no turn and asks no safety check: it only has to succeed. Nothing
+ * is copied, and the pod is not marked before its server has stopped.
+ */
+public final class DeletionPlanner {
+
+    private final Situation s;
+    private final PendingDeletion deletion;
+
+    private DeletionPlanner(Situation situation, PendingDeletion deletion) {
+        this.s = situation;
+        this.deletion = deletion;
+    }
+
+    /** Returns empty for any other request. */
+    public static Optional<DeletionPlanner> of(Situation s) {
+        return s.automatic().flatMap(AutomaticRequest::deletion).map(deletion -> new DeletionPlanner(s, deletion));
+    }
+
+    /** Returns whether the server has stopped without slots. Its successor is then joined as after an eviction. */
+    boolean isOver() {
+        return deletion.phase() == Phase.STOPPED && s.begun() && !isPrimary();
+    }
+
+    /** The server's own word counts too, because the others learn of a failover later. */
+    public boolean isPrimary() {
+        return s.target()
+                .filter(node -> node.voter() || node.report().filter(r -> !r.own().slots().isEmpty()).isPresent())
+                .isPresent();
+    }
+
+    /** Returns whether an earlier maintenance may make the pod a primary at any moment. */
+    public boolean mayBePromoted() {
+        return s.mark().filter(mark -> mark.open()).isPresent() && s.target().filter(Member::reachable).isPresent();
+    }
+
+    /** Returns the replica that is in sync, stays, and can take over. */
+    public Optional<Member> replacement() {
+        Set<NodeId> gone = new HashSet<>(s.released());
+        gone.addAll(deletion.removed());
+        return s.target()
+                .filter(node -> node.voter() && node.reachable())
+                .flatMap(primary -> new Candidates(s, primary, gone, true).best(replica -> true))
+                .filter(Member::inSync);
+    }
+
+    /** Returns the decision if the maintenance cannot begin or go on. */
+    Optional<Decision> obstacle(String pod) {
+        if (deletion.phase() != Phase.WAITING) {
+            String what = deletion.phase() == Phase.EXPIRED ? " was not stopped after all" : " has stopped without a handover";
+            return Optional.of(Decisions.wait(Reason.WaitingForPod, "pod " + pod + what + ", so this maintenance ends"));
+        }
+        if (s.target().filter(Member::reachable).isEmpty()) {
+            return Optional.of(Decisions.refuse(Reason.WaitingForPod, "pod " + pod + " does not answer, so it stops without a handover"));
+        }
+        Optional<String> impossible = isPrimary() ? whyNoFailover() : Optional.empty();
+        boolean unsettled = !s.view().agreed() && s.remembered().failover().isPresent();
+        if (unsettled && (impossible.isPresent() || !isPrimary())) {
+            return Optional.of(Decisions.wait(Reason.WaitingForViews, "the nodes do not agree on the result of a failover yet"));
+        }
+        return impossible.map(why -> Decisions.refuse(Reason.NoEligibleReplica, "pod " + pod + " stops without a handover: " + why));
+    }
+
+    /** A failover of a shard whose slots are in a job may lose their keys (valkey#2724). */
+    private Optional<String> whyNoFailover() {
+        ClusterView view = s.view();
+        if (replacement().isEmpty()) {
+            return Optional.of("no replica that stays is in sync");
+        }
+        if (DeletionCost.movesSlots(view, s.node().orElseThrow())) {
+            return Optional.of("its slots are moving");
+        }
+        return view.voters().filter(voter -> !voter.failing()).count() < view.quorum()
+                ? Optional.of("no majority of the primaries is left to vote")
+                : Optional.empty();
+    }
+
+    /** Returns the next decision after the snapshot, if there is no {@link #obstacle}. */
+    Decision next(String pod) {
+        if (!isPrimary()) {
+            return Decisions.wait(Reason.WaitingForRelease, "pod " + pod + " owns no slot, and may be stopped");
+        }
+        // two failovers at a time fail (measured)
+        if (s.takeovers().stream().anyMatch(other -> other.from().isPresent() && other.to().isEmpty())) {
+            return Decisions.wait(Reason.WaitingForHandover, "somebody else's failover is under way");
+        }
+        Member from = s.target().orElseThrow();
+        Member to = replacement().orElseThrow();
+        String message = "failing over the shard of " + from.name() + " (slots " + from.slots() + ") to " + to.name()
+                + to.pod().map(PodFacts::besides).orElse("");
+        return Candidates.notReady(s.view(), from, to)
+                .map(why -> Decisions.wait(Reason.WaitingForReplica, why))
+                .orElseGet(() -> Decisions.act(new Step.Handover(from.id(), to.id()), Reason.HandingOver, message));
+    }
+
+    Set<NodeId> removed() {
+        return deletion.removed();
+    }
+}
