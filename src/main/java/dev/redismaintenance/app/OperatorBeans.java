@@ -8,13 +8,10 @@ import dev.redismaintenance.kubernetes.client.DrainSource;
 import dev.redismaintenance.kubernetes.client.Fabric8Kubernetes;
 import dev.redismaintenance.kubernetes.watch.Informers;
 import dev.redismaintenance.operator.drains.AdmissionChecks;
-import dev.redismaintenance.operator.drains.AutomaticDrains;
 import dev.redismaintenance.operator.drains.DeletionCheck;
 import dev.redismaintenance.operator.drains.DeletionDelay;
 import dev.redismaintenance.operator.drains.DisruptionPolicy;
 import dev.redismaintenance.operator.drains.DisruptionRouter;
-import dev.redismaintenance.operator.drains.DrainCheckSchedule;
-import dev.redismaintenance.operator.drains.DrainLoop;
 import dev.redismaintenance.operator.drains.DrainSettings;
 import dev.redismaintenance.operator.drains.LeaveRequestRecorder;
 import dev.redismaintenance.operator.drains.PodProtection;
@@ -45,9 +42,7 @@ import io.javaoperatorsdk.operator.api.reconciler.Constants;
 import io.javaoperatorsdk.operator.api.reconciler.Reconciler;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.quarkiverse.operatorsdk.runtime.QuarkusConfigurationService;
-import io.quarkus.runtime.StartupEvent;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.inject.Any;
 import jakarta.enterprise.inject.Disposes;
 import jakarta.enterprise.inject.Instance;
@@ -148,26 +143,12 @@ final class OperatorBeans {
         timer.close();
     }
 
-    @Produces
-    @Singleton
-    DrainCheckSchedule drainCheckSchedule() {
-        return new DrainCheckSchedule();
-    }
-
-    void startDrains(@Observes StartupEvent started, OperatorConfig config, Kubernetes kubernetes, Informers informers,
-            MaintenanceLoop loop, OperatorMetrics metrics, SharedTimer timer, DrainCheckSchedule schedule) {
-        if (config.automatic()) {
-            DrainLoop drains = new DrainLoop(kubernetes, loop.memory(), drainSettings(config), Clock.systemUTC());
-            new AutomaticDrains(drainSource(informers, config), drains, loop.memory(), metrics::drainsWait).start(timer, schedule);
-        }
-    }
-
     static DrainSettings drainSettings(OperatorConfig config) {
         return new DrainSettings(config.automaticTriggers(), Duration.ofSeconds(config.automaticCordonSeconds()),
                 Optional.of(config.webhook()).filter(OperatorConfig.Webhook::enabled).map(OperatorBeans::webhookSettings));
     }
 
-    private static DrainSource drainSource(Informers informers, OperatorConfig config) {
+    static DrainSource drainSource(Informers informers, OperatorConfig config) {
         return new DrainSource(informers, Set.copyOf(config.automaticRemovalTaints().orElse(List.of())));
     }
 
@@ -179,11 +160,11 @@ final class OperatorBeans {
     @Produces
     @Singleton
     DisruptionPolicy disruptionPolicy(Kubernetes kubernetes, Informers informers, MaintenanceLoop loop, OperatorConfig config,
-            DrainCheckSchedule schedule, KubernetesClient client) {
+            KubernetesClient client) {
         Clock clock = Clock.systemUTC();
         DrainSource source = drainSource(informers, config);
         LeaveRequestRecorder requests = new LeaveRequestRecorder(kubernetes, source.freshWorkers(client),
-                Executors.newSingleThreadExecutor(DaemonThreads.named("leave-request")), schedule::checkSoon, clock);
+                Executors.newSingleThreadExecutor(DaemonThreads.named("leave-request")), clock);
         ExecutorService checks = Executors.newFixedThreadPool(RELEASE_CHECKS, DaemonThreads.named("release-check"));
         return new DisruptionRouter(source,
                 new PodProtection(source, kubernetes, loop.memory(), requests, loop.releases()::objection,

@@ -116,7 +116,7 @@ public final class RunningOperator implements AutoCloseable {
         DrainSource source = new DrainSource(informers);
         Clock clock = Clock.systemUTC();
         return new PodProtection(source, port, loop.memory(),
-                new LeaveRequestRecorder(port, source.freshWorkers(client), Runnable::run, () -> { }, clock), loop.releases()::objection,
+                new LeaveRequestRecorder(port, source.freshWorkers(client), Runnable::run, clock), loop.releases()::objection,
                 new AdmissionChecks(Runnable::run, clock), clock);
     }
 

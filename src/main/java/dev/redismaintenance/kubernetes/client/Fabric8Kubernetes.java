@@ -281,15 +281,16 @@ public final class Fabric8Kubernetes extends Fabric8Machines implements Kubernet
 
     /** A write whose answer is lost may have happened too. */
     private void writePod(String namespace, String name, ObjectMetaBuilder metadata) throws KubernetesException {
+        Optional<String> version = Optional.empty();
         try {
-            writes.patch(new Pod(), metadata);
+            version = Optional.ofNullable(writes.patch(new Pod(), metadata)).map(answer -> answer.getMetadata().getResourceVersion());
         } finally {
-            written(namespace, name);
+            written(namespace, name, version);
         }
     }
 
-    private void written(String namespace, String pod) {
-        informers.ifPresent(all -> all.pods().written(namespace, pod));
+    private void written(String namespace, String pod, Optional<String> version) {
+        informers.ifPresent(all -> all.pods().written(namespace, pod, version));
         reads.forget(namespace, Set.of(Informers.Kind.PODS));
     }
 
@@ -298,7 +299,7 @@ public final class Fabric8Kubernetes extends Fabric8Machines implements Kubernet
         try {
             super.deletePod(namespace, pod, uid);
         } finally {
-            written(namespace, pod);
+            written(namespace, pod, Optional.empty());
         }
     }
 
@@ -307,7 +308,7 @@ public final class Fabric8Kubernetes extends Fabric8Machines implements Kubernet
         try {
             return super.evict(namespace, pod, uid);
         } finally {
-            written(namespace, pod);
+            written(namespace, pod, Optional.empty());
         }
     }
 

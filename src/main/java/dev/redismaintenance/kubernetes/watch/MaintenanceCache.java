@@ -3,7 +3,6 @@ package dev.redismaintenance.kubernetes.watch;
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -87,13 +86,8 @@ public final class MaintenanceCache {
     }
 
     private static NodeMaintenance newer(NodeMaintenance known, NodeMaintenance other) {
-        Comparator<String> byNumber = Comparator.comparing(String::length).thenComparing(Comparator.naturalOrder());
-        return byNumber.compare(
-                                other.getMetadata().getResourceVersion(),
-                                known.getMetadata().getResourceVersion())
-                        > 0
-                ? other
-                : known;
+        String version = known.getMetadata().getResourceVersion();
+        return ResourceVersions.later(version, other.getMetadata().getResourceVersion()).equals(version) ? known : other;
     }
 
     private static String uid(NodeMaintenance resource) {

@@ -2,6 +2,7 @@ package dev.redismaintenance.kubernetes.watch;
 
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.pod.Reach;
+import dev.redismaintenance.kubernetes.PodHistory;
 import dev.redismaintenance.kubernetes.PodQuery;
 import dev.redismaintenance.kubernetes.pod.AtRiskLabel;
 import dev.redismaintenance.kubernetes.pod.AutomaticOptIn;
@@ -13,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -27,10 +29,13 @@ import java.util.stream.Stream;
 public final class PodCache {
     private final ReducedCache<Pod, Entry> cache = new ReducedCache<>(Pod::new, this::keep, this::changed);
     private final Listener listener;
-    private volatile History history = (namespace, before, after) -> {};
+    private final List<PodHistory> histories = new CopyOnWriteArrayList<>();
 
     /** The pods of which the API server has a newer state. Each write puts a new value, so that an older read does not remove it. */
-    private final Map<PodName, Object> lagging = new ConcurrentHashMap<>();
+    private final Map<PodName, Lag> lagging = new ConcurrentHashMap<>();
+
+    /** The resourceVersion of each kept server. It is not in the entry, because a new version alone is no change. */
+    private final Map<PodName, String> versions = new ConcurrentHashMap<>();
 
     private final ExpiringMap<PodName, Boolean> followedNames = new ExpiringMap<>();
     private final ExpiringMap<Owner, AtomicBoolean> followedControllers = new ExpiringMap<>();
@@ -53,17 +58,20 @@ public final class PodCache {
         }
     }
 
+    /** @param version the one that the cache has to reach, if it is known */
+    private record Lag(Optional<String> version, Object identity) {
+
+        Lag and(Lag next) {
+            return new Lag(version.flatMap(one -> next.version.map(other -> ResourceVersions.later(one, other))), next.identity);
+        }
+    }
+
     private record Owner(String namespace, Reach.Controller controller) {}
 
     /** Learns of each pod that has changed. */
     interface Listener {
         /** @param now empty if the pod is gone */
         void changed(String namespace, String name, Optional<PodFacts> now);
-    }
-
-    /** Learns what a server's pod was before a change, and what it is now. It must not block. */
-    public interface History {
-        void changed(String namespace, PodFacts before, Optional<PodFacts> after);
     }
 
     PodCache(Listener listener) {
@@ -74,8 +82,8 @@ public final class PodCache {
         return cache;
     }
 
-    public void tell(History receiver) {
-        history = receiver;
+    public void tell(PodHistory receiver) {
+        histories.add(receiver);
     }
 
     /** Returns the recognised and the followed pods of all namespaces. */
@@ -157,26 +165,37 @@ public final class PodCache {
         return in(owner.namespace()).stream().anyMatch(PodQuery.ownedBy(List.of(owner.controller()))::matches);
     }
 
-    /** Notes that this process has changed the pod, so that the next decision does not miss that. */
-    public void written(String namespace, String name) {
-        lagging.put(new PodName(namespace, name), new Object());
+    /**
+     * Notes that this process has changed the pod, so that the next decision does not miss that.
+     *
+     * @param version the resourceVersion in the answer to the write. Without it, only a read shows that the cache has caught up
+     */
+    public void written(String namespace, String name, Optional<String> version) {
+        lagging.merge(new PodName(namespace, name), new Lag(version, new Object()), Lag::and);
     }
 
-    boolean lags(String namespace, String name) {
-        return lagging.containsKey(new PodName(namespace, name));
+    /** Returns the pods that the cache lags behind. A caller asks this before it reads the cache. */
+    Set<String> lagging(String namespace) {
+        lagging.forEach((pod, lag) -> {
+            String cached = versions.getOrDefault(pod, "");
+            if (lag.version().filter(wanted -> ResourceVersions.later(wanted, cached).equals(cached)).isPresent()) {
+                lagging.remove(pod, lag);
+            }
+        });
+        return lagging.keySet().stream().filter(pod -> pod.namespace().equals(namespace)).map(PodName::name).collect(Collectors.toSet());
     }
 
     /** Reads a pod directly, and learns from the result whether the cache lags behind it. */
     Optional<PodFacts> read(String namespace, String name, Supplier<Optional<Pod>> request) {
         PodName key = new PodName(namespace, name);
-        Optional<Object> before = Optional.ofNullable(lagging.get(key));
+        Optional<Lag> before = Optional.ofNullable(lagging.get(key));
         Optional<Pod> pod = request.get();
         pod.ifPresent(this::offer);
         Optional<PodFacts> facts = pod.flatMap(PodReader::readIfComplete);
         if (facts.equals(get(namespace, name))) {
             before.ifPresent(write -> lagging.remove(key, write));
         } else {
-            lagging.putIfAbsent(key, new Object());
+            lagging.merge(key, new Lag(pod.map(found -> found.getMetadata().getResourceVersion()), new Object()), Lag::and);
         }
         return facts;
     }
@@ -205,6 +224,7 @@ public final class PodCache {
             return Optional.empty();
         }
         boolean server = matters(pod);
+        versions.compute(PodName.of(pod), (name, before) -> server ? pod.getMetadata().getResourceVersion() : null);
         boolean avoidsOthers = ServerPods.avoidsOthers(pod);
         return server || avoidsOthers
                 ? Optional.of(new Entry(
@@ -220,10 +240,13 @@ public final class PodCache {
     }
 
     private void changed(ReducedCache.Change<Entry> change) {
+        if (change.after().isEmpty()) {
+            versions.remove(new PodName(change.namespace(), change.name()));
+        }
         change.before()
                 .filter(Entry::server)
-                .ifPresent(before -> history.changed(
-                        change.namespace(), before.facts(), change.after().map(Entry::facts)));
+                .ifPresent(before -> histories.forEach(history -> history.changed(
+                        change.namespace(), before.facts(), change.after().map(Entry::facts))));
         boolean followedAndGone =
                 change.after().isEmpty() && followedNames.keys().remove(new PodName(change.namespace(), change.name()));
         if (followedAndGone

@@ -104,6 +104,7 @@ public final class PodSource {
                 query.addresses().stream().filter(IP.asMatchPredicate()).toList()) {
             select(namespace, "status.podIP", address, query).forEach(pod -> selected.put(pod.name(), pod));
         }
+        Set<String> lagging = cache.lagging(namespace);
         Map<String, PodFacts> pods = new TreeMap<>();
         cache.in(namespace).forEach(pod -> pods.put(pod.name(), pod));
         query.names().stream().filter(NAME.asMatchPredicate()).forEach(name -> cache.follow(namespace, name));
@@ -111,7 +112,7 @@ public final class PodSource {
         query.names().stream().filter(name -> !pods.containsKey(name)).forEach(names::add);
         pods.values().stream()
                 .filter(pod ->
-                        query.matches(pod) && cache.lags(namespace, pod.name()) && !selected.containsKey(pod.name()))
+                        query.matches(pod) && lagging.contains(pod.name()) && !selected.containsKey(pod.name()))
                 .forEach(pod -> names.add(pod.name()));
         pods.putAll(selected);
         get(namespace, names, cache).forEach((name, pod) -> pods.compute(name, (key, cached) -> pod.orElse(null)));

@@ -3,11 +3,12 @@ package dev.redismaintenance.operator.drains;
 import dev.redismaintenance.kubernetes.DrainInput;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.Machine;
+import dev.redismaintenance.kubernetes.PodHistory;
 import dev.redismaintenance.operator.memory.NamespaceMemory;
 import dev.redismaintenance.operator.memory.OperatorMemory;
 import dev.redismaintenance.operator.memory.ResourceMemory;
 import dev.redismaintenance.operator.underway.NamespaceLease;
-import dev.redismaintenance.threads.SharedTimer;
+import dev.redismaintenance.threads.WorkQueue;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -23,12 +24,27 @@ public record AutomaticDrains(
         DrainInput source, DrainLoop loop, OperatorMemory memory, Consumer<Map<DrainLoop.Place, Duration>> waiting) {
     private static final Logger LOG = LoggerFactory.getLogger(AutomaticDrains.class);
 
-    public void start(SharedTimer timer, DrainCheckSchedule schedule) {
-        timer.every(DrainCheckSchedule.TICK, "the check for drains", () -> {
-            if (schedule.tick()) {
+    private static final Duration PERIOD = Duration.ofSeconds(1);
+    private static final String CHECK = "the check for drains";
+
+    /** Checks every second, and at once when the cache shows a pod's first request. Returns what ends the checks. */
+    public Runnable start(Consumer<PodHistory> pods) {
+        WorkQueue<String> queue = new WorkQueue<>("drains", 1, name -> {
+            try {
                 check();
+            } catch (RuntimeException e) {
+                // the queue's growing pause would delay the drains of all other namespaces
+                LOG.warn("{} failed and is tried again", name, e);
+            }
+            return Optional.of(PERIOD);
+        });
+        pods.accept((namespace, before, after) -> {
+            if (before.leave().request().isEmpty() && after.flatMap(pod -> pod.leave().request()).isPresent()) {
+                queue.add(CHECK);
             }
         });
+        queue.add(CHECK);
+        return queue::stop;
     }
 
     public void check() {

@@ -5,6 +5,7 @@ import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.kubernetes.FreshWorkers;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
+import dev.redismaintenance.operator.memory.ExpectedReleases;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -21,25 +22,25 @@ public final class LeaveRequestRecorder {
 
     private static final Logger LOG = LoggerFactory.getLogger(LeaveRequestRecorder.class);
 
-    /** Each write wakes the StatefulSet controller, which asks again at once. kubectl repeats an eviction after 5 seconds. */
+    /** Each write wakes the StatefulSet controller, which asks again at once. */
     private static final Duration REFRESH = Duration.ofSeconds(4);
+
+    /** A client repeats an eviction every second while the release is near, and each write makes the passes read the pod again. */
+    private static final Duration REFRESH_OF_EVICTION = ExpectedReleases.PATIENCE.plusSeconds(2);
 
     private final Kubernetes kubernetes;
     private final FreshWorkers workers;
     private final Executor writer;
-    private final Runnable onFirstRequest;
     private final Clock clock;
 
     /** The UIDs of the pods with a write that is queued. They bound the queue by the number of protected pods. */
     private final Set<String> queued = ConcurrentHashMap.newKeySet();
 
-    /** @param onFirstRequest runs when a request is recorded on a pod that had none */
     public LeaveRequestRecorder(
-            Kubernetes kubernetes, FreshWorkers workers, Executor writer, Runnable onFirstRequest, Clock clock) {
+            Kubernetes kubernetes, FreshWorkers workers, Executor writer, Clock clock) {
         this.kubernetes = kubernetes;
         this.workers = workers;
         this.writer = writer;
-        this.onFirstRequest = onFirstRequest;
         this.clock = clock;
     }
 
@@ -48,10 +49,15 @@ public final class LeaveRequestRecorder {
         Instant now = clock.instant().truncatedTo(ChronoUnit.SECONDS);
         if (pod.leave()
                 .request()
-                .filter(last -> Duration.between(last.at(), now).abs().compareTo(REFRESH) < 0)
+                .filter(last -> Duration.between(last.at(), now).abs().compareTo(refresh(last.kind(), kind)) < 0)
                 .isEmpty()) {
             renew(namespace, pod, kind);
         }
+    }
+
+    private static Duration refresh(LeaveRequest.Kind last, LeaveRequest.Kind next) {
+        boolean evicts = next == LeaveRequest.Kind.Drain || next == LeaveRequest.Kind.Eviction;
+        return evicts && last == next ? REFRESH_OF_EVICTION : REFRESH;
     }
 
     void renew(String namespace, PodFacts pod, LeaveRequest.Kind kind) {
@@ -85,9 +91,6 @@ public final class LeaveRequestRecorder {
     private void write(String namespace, PodFacts pod, LeaveRequest request) {
         try {
             kubernetes.recordLeaveRequest(namespace, pod, Optional.of(withFreshWorker(pod, request)));
-            if (pod.leave().request().isEmpty()) {
-                onFirstRequest.run();
-            }
         } catch (KubernetesException e) {
             LOG.warn(
                     "the request that pod {}/{} should leave is not recorded until it is repeated: {}",

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -57,15 +58,27 @@ record ClusterPass(
                     .forEach(pod -> result.fail(byRequest.get(pod.asked().uid()), e));
         }
 
-        // 4. Act and report for each pod: its label, its progress and status, and then its step.
+        // 4. Act and report for each pod: its label, its progress and status, and then its step. Reports come first.
         PodEvictor evictor = evictors.get();
-        for (PodPlan pod : confirmed) {
+        Map<Boolean, List<PodPlan>> byEffect = confirmed.stream().collect(Collectors.partitioningBy(pod -> pod.effect().isPresent()));
+        carryOut(byEffect.get(false), byRequest, evictor, result);
+        carryOut(byEffect.get(true), byRequest, evictor, result);
+    }
+
+    /** All releases precede the statuses and events, which take five writes for each pod. A drain waits for its last pod. */
+    private void carryOut(List<PodPlan> plans, Map<String, Reconciliation> byRequest, PodEvictor evictor, PassResult result) {
+        List<PodPlan> toReport = new ArrayList<>();
+        for (PodPlan pod : plans) {
             Reconciliation r = byRequest.get(pod.asked().uid());
             if (pod.asked().isSaved()) {
-                result.finish(r, () -> pods.carryOut(r, pod, evictor));
+                result.attempt(r, () -> Optional.of(pods.labelEarly(r, pod))).ifPresent(toReport::add);
             } else {
                 result.attempt(r, () -> Optional.of(pods.label(r, pod)));
             }
+        }
+        for (PodPlan pod : toReport) {
+            Reconciliation r = byRequest.get(pod.asked().uid());
+            result.finish(r, () -> pods.carryOut(r, pod, evictor));
         }
     }
 

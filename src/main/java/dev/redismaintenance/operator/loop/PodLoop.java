@@ -27,16 +27,31 @@ record PodLoop(
         LoopListener listener,
         Pace pace) {
 
+    /** Looks for stale clients, and releases the pod if that is all that is left to do. {@link #carryOut} reports it later. */
+    PodPlan labelEarly(Reconciliation r, PodPlan plan) throws KubernetesException {
+        PodPlan checked = plan.deferred() ? plan : staleClients.check(r, plan);
+        if (!checked.grants() || checked.decision().reason() != Reason.InMaintenance) {
+            return checked;
+        }
+        try {
+            new DrainableLabeler(kubernetes).grant(r, checked);
+            return checked.granted();
+        } catch (KubernetesException e) {
+            // the next attempt of this pass meets the same refusal, and reports it
+            e.unlessForbidden();
+            return checked;
+        }
+    }
+
     ReconcileResult carryOut(Reconciliation r, PodPlan plan, PodEvictor evictor) throws KubernetesException {
         r.memory().deferrals().updateAndGet(count -> plan.deferred() ? count + 1 : 0);
         try {
             if (plan.deferred()) {
                 return defer(r, plan);
             }
-            PodPlan checked = staleClients.check(r, plan);
-            return EvictionPlanner.stepOf(checked.decision()).isPresent()
-                    ? evict(r, checked, evictor)
-                    : labelReportAndAct(r, new WriteCheck(kubernetes).ofPod(r, checked));
+            return EvictionPlanner.stepOf(plan.decision()).isPresent()
+                    ? evict(r, plan, evictor)
+                    : labelReportAndAct(r, new WriteCheck(kubernetes).ofPod(r, plan));
         } catch (KubernetesException e) {
             e.unlessForbidden();
             return labelReportAndAct(r, PodPlan.refused(ErrorReporter.forbidden(e)));

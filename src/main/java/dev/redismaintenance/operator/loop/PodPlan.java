@@ -39,6 +39,15 @@ record PodPlan(
         return new PodPlan(wish, details, Optional.empty(), true, clientCheck);
     }
 
+    boolean grants() {
+        return effect.filter(Effect::grants).isPresent();
+    }
+
+    /** Returns the plan after its pod has got the label. */
+    PodPlan granted() {
+        return new PodPlan(wish, details, effect.map(done -> new Effect(done.kind(), done.request(), done.pods(), false)), deferred, clientCheck);
+    }
+
     PodPlan with(Decision other) {
         return new PodPlan(wish, details.with(other), effect, deferred, clientCheck);
     }

@@ -88,7 +88,7 @@ record PodRelease(MaintenanceRequest asked, Duration waited, Instant now) {
     }
 
     private boolean redirectsClients(Situation seen) {
-        return requestedBy(seen).filter(kind -> kind != LeaveRequest.Kind.Drain).isPresent()
+        return requestedBy(seen).equals(Optional.of(LeaveRequest.Kind.Update))
                 && waited.compareTo(REDIRECT_TIME) < 0
                 && seen.recorded()
                         .filter(recorded -> !recorded.placement().own().slots().isEmpty())

@@ -142,6 +142,8 @@ public final class PodRecords {
                 .filter(s -> isOf(s, pod) || labelled.equals(Optional.of(s.name())))
                 .filter(s -> !requests(s).isEmpty() || isLabelled(s))
                 .toList();
+        // comparing two snapshots compares the whole cluster, which took a tenth of a drain's CPU time (measured with 30 pods)
+        Set<String> names = own.stream().map(Snapshot::name).collect(Collectors.toSet());
         Set<String> replaced =
                 own.stream().flatMap(s -> s.record().replaces().stream()).collect(Collectors.toSet());
         Optional<Snapshot> latest =
@@ -153,7 +155,7 @@ public final class PodRecords {
                         .filter(s -> !s.name().equals(snapshot.name())
                                 && s.placement().isPresent())
                         .filter(s -> snapshot.record().replaces().contains(s.name())
-                                || (own.contains(s) && !s.requests().isEmpty()))
+                                || (names.contains(s.name()) && !s.requests().isEmpty()))
                         .map(s -> new LiveSnapshot(s, new PodRecord(requests(s), List.of()), List.of(), false))
                         .toList()));
     }

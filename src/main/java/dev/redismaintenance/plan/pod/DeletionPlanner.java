@@ -71,7 +71,10 @@ public final class DeletionPlanner {
             return Optional.of(Decisions.wait(Reason.WaitingForPod, "pod " + pod + what + ", so this maintenance ends"));
         }
         if (s.target().filter(Member::reachable).isEmpty()) {
-            return Optional.of(Decisions.refuse(Reason.WaitingForPod, "pod " + pod + " does not answer, so it stops without a handover"));
+            // the kubelet reports a restart a moment after it
+            return Optional.of(s.begun()
+                    ? Decisions.wait(Reason.WaitingForPod, "pod " + pod + " does not answer")
+                    : Decisions.refuse(Reason.WaitingForPod, "pod " + pod + " does not answer, so it stops without a handover"));
         }
         Optional<String> impossible = isPrimary() ? whyNoFailover() : Optional.empty();
         boolean unsettled = !s.view().agreed() && s.remembered().failover().isPresent();

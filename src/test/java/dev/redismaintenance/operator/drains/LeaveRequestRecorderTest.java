@@ -28,7 +28,7 @@ class LeaveRequestRecorderTest {
     }
 
     private Optional<LeaveRequest.Kind> recordedEviction(FreshWorkers workers) {
-        new LeaveRequestRecorder(world.kubernetes, workers, Runnable::run, () -> {}, world.clock())
+        new LeaveRequestRecorder(world.kubernetes, workers, Runnable::run, world.clock())
                 .record("cache", pod(), LeaveRequest.Kind.Eviction);
         return pod().leave().request().map(LeaveRequest::kind);
     }

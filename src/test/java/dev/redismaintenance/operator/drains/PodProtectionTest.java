@@ -66,7 +66,7 @@ class PodProtectionTest {
                 pods,
                 world.kubernetes,
                 world.operator().memory(),
-                new LeaveRequestRecorder(world.kubernetes, pods::isLeaving, Runnable::run, () -> {}, world.clock()),
+                new LeaveRequestRecorder(world.kubernetes, pods::isLeaving, Runnable::run, world.clock()),
                 check,
                 new AdmissionChecks(executor, world.clock()),
                 world.clock());

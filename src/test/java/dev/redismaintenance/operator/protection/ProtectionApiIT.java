@@ -265,7 +265,7 @@ class ProtectionApiIT {
                 kubernetes,
                 new OperatorMemory(name -> null, clock),
                 new LeaveRequestRecorder(
-                        kubernetes, new DrainSource(informers).freshWorkers(account), Runnable::run, () -> {}, clock),
+                        kubernetes, new DrainSource(informers).freshWorkers(account), Runnable::run, clock),
                 (inNamespace, pod, kind, deadline) -> Optional.of("no server runs"),
                 new AdmissionChecks(Runnable::run, clock),
                 clock);

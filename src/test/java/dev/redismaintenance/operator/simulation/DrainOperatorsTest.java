@@ -16,7 +16,6 @@ import dev.redismaintenance.kubernetes.watch.Informers;
 import dev.redismaintenance.memory.CallCounter;
 import dev.redismaintenance.memory.Topology;
 import dev.redismaintenance.operator.drains.AutomaticDrains;
-import dev.redismaintenance.operator.drains.DrainCheckSchedule;
 import dev.redismaintenance.operator.drains.DrainLoop;
 import dev.redismaintenance.operator.drains.DrainSettings;
 import dev.redismaintenance.operator.loop.MaintenanceLoop;
@@ -60,6 +59,7 @@ class DrainOperatorsTest {
     private final EmbeddedApiServer api = EmbeddedApiServer.start();
     private final KubernetesClient client = api.client();
     private final SharedTimer timer = new SharedTimer();
+    private Runnable stopDrains = () -> {};
 
     @BeforeEach
     void createPods() {
@@ -87,6 +87,7 @@ class DrainOperatorsTest {
 
     @AfterEach
     void stop() {
+        stopDrains.run();
         timer.close();
         client.close();
         api.close();
@@ -223,8 +224,8 @@ class DrainOperatorsTest {
         Informers informers = new Informers(client, List.of(), true);
         Kubernetes kubernetes = new Fabric8Kubernetes(client, informers);
         MaintenanceLoop loop = process(kubernetes);
-        new AutomaticDrains(new DrainSource(informers), drainLoop(kubernetes, loop), loop.memory(), waiting -> {})
-                .start(timer, new DrainCheckSchedule());
+        stopDrains = new AutomaticDrains(new DrainSource(informers), drainLoop(kubernetes, loop), loop.memory(), waiting -> {})
+                .start(informers.pods()::tell);
         Operator operator = new Operator(o -> o.withKubernetesClient(client).withCloseClientOnStop(false));
         operator.register(new NodeMaintenanceReconciler(
                 loop,

@@ -212,12 +212,4 @@ class EvictionRequestsTest {
                 () -> world.pods.find("cache-0").orElseThrow().leave().drainable());
         assertEquals(InServiceGate.IN_SERVICE, world.pods.gates().get("cache-0"));
     }
-
-    @Test
-    void only_the_first_request_for_a_pod_asks_for_an_early_check() {
-        k.ask("cache-0", Disruption.Kind.EVICTION, true);
-        assertEquals(0, k.firstRequests());
-        assertEquals(Optional.empty(), k.insist("cache-0"));
-        assertEquals(1, k.firstRequests());
-    }
 }

@@ -48,10 +48,10 @@ enum ScaleCase {
     List<Ratio> ratios() {
         ScaleTrial trial = judged().get(0);
         return switch (this) {
-            case SAMPLE -> List.of();
+            case SAMPLE -> List.of(againstHook(trial));
             case LARGE_DRAIN, FIVE_DRAIN ->
                 List.of(
-                        new Ratio("the drain, against the hook's", trial, trial.hook(), Time.DISRUPTION, 1.5),
+                        againstHook(trial),
                         new Ratio(
                                 "the return, against that of 6 pods", trial, ScaleTrial.SAMPLE_DRAIN, Time.RETURN, 3));
             case FIVE_RESTART ->
@@ -76,6 +76,10 @@ enum ScaleCase {
                         Time.DISRUPTION,
                         1.5));
         };
+    }
+
+    private static Ratio againstHook(ScaleTrial trial) {
+        return new Ratio("the drain, against the hook's", trial, trial.hook(), Time.DISRUPTION, 1.3);
     }
 
     /** Returns all trials that this case needs, in the order of a run. A cold operator would make a reference slow, and its bar easy. */

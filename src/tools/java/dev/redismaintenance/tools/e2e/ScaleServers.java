@@ -73,7 +73,7 @@ final class ScaleServers {
                 "--overwrite",
                 "statefulsets",
                 "--all",
-                "redis-maintenance.dev/automatic" + (hook ? "-" : "=true"));
+                "redis-maintenance.dev/automatic=" + !hook);
         if (hook) {
             List<Pod> pods = all.pods();
             trial.drainedOf(workers).stream()

@@ -41,7 +41,6 @@ public final class OperatorProcess {
     private final PodProtection protection;
     private final FailClosedSource failClosed;
     private Map<DrainLoop.Place, Duration> waiting = Map.of();
-    private int firstRequests;
     private boolean frozen;
 
     /** @param requestFor how long an eviction counts that nobody repeats */
@@ -68,7 +67,6 @@ public final class OperatorProcess {
                         api,
                         worker -> Machine.leaving(namespace.workers()).contains(worker),
                         Runnable::run,
-                        () -> firstRequests++,
                         clock),
                 loop.releases()::objection,
                 new AdmissionChecks(Runnable::run, clock),
@@ -105,10 +103,6 @@ public final class OperatorProcess {
 
     Map<DrainLoop.Place, Duration> waiting() {
         return waiting;
-    }
-
-    int firstRequests() {
-        return firstRequests;
     }
 
     /** Returns the webhook's answer, or empty if the call fails. */

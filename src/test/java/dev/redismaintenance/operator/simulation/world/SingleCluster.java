@@ -51,11 +51,6 @@ public final class SingleCluster {
         namespace.deleteStatefulSet(deleted);
     }
 
-    /** Returns how often the webhook has asked for an early check. */
-    public int firstRequests() {
-        return namespace.operator().firstRequests();
-    }
-
     public Set<String> primaries() {
         return new TreeSet<>(world.pods.known().stream()
                 .filter(pod ->

@@ -1,0 +1,34 @@
+package dev.redismaintenance.app;
+
+import dev.redismaintenance.kubernetes.Kubernetes;
+import dev.redismaintenance.kubernetes.watch.Informers;
+import dev.redismaintenance.operator.drains.AutomaticDrains;
+import dev.redismaintenance.operator.drains.DrainLoop;
+import dev.redismaintenance.operator.loop.MaintenanceLoop;
+import dev.redismaintenance.operator.sdk.OperatorMetrics;
+import io.quarkus.runtime.ShutdownEvent;
+import io.quarkus.runtime.StartupEvent;
+import jakarta.enterprise.event.Observes;
+import jakarta.inject.Singleton;
+import java.time.Clock;
+import java.util.Optional;
+
+/** Starts the check for drains if automatic maintenance is on. */
+@Singleton
+final class DrainStarter {
+
+    private Optional<Runnable> stop = Optional.empty();
+
+    void start(@Observes StartupEvent started, OperatorConfig config, Kubernetes kubernetes, Informers informers, MaintenanceLoop loop,
+            OperatorMetrics metrics) {
+        if (config.automatic()) {
+            DrainLoop drains = new DrainLoop(kubernetes, loop.memory(), OperatorBeans.drainSettings(config), Clock.systemUTC());
+            stop = Optional.of(new AutomaticDrains(OperatorBeans.drainSource(informers, config), drains, loop.memory(), metrics::drainsWait)
+                    .start(informers.pods()::tell));
+        }
+    }
+
+    void stop(@Observes ShutdownEvent ending) {
+        stop.ifPresent(Runnable::run);
+    }
+}
