@@ -19,11 +19,18 @@ final class DrainStarter {
 
     private Optional<Runnable> stop = Optional.empty();
 
-    void start(@Observes StartupEvent started, OperatorConfig config, Kubernetes kubernetes, Informers informers, MaintenanceLoop loop,
+    void start(
+            @Observes StartupEvent started,
+            OperatorConfig config,
+            Kubernetes kubernetes,
+            Informers informers,
+            MaintenanceLoop loop,
             OperatorMetrics metrics) {
         if (config.automatic()) {
-            DrainLoop drains = new DrainLoop(kubernetes, loop.memory(), OperatorBeans.drainSettings(config), Clock.systemUTC());
-            stop = Optional.of(new AutomaticDrains(OperatorBeans.drainSource(informers, config), drains, loop.memory(), metrics::drainsWait)
+            DrainLoop drains =
+                    new DrainLoop(kubernetes, loop.memory(), OperatorBeans.drainSettings(config), Clock.systemUTC());
+            stop = Optional.of(new AutomaticDrains(
+                            OperatorBeans.drainSource(informers, config), drains, loop.memory(), metrics::drainsWait)
                     .start(informers.pods()::tell));
         }
     }

@@ -22,9 +22,11 @@ public record StoredReport(String name, String version, Optional<ProtectedCluste
 
     /** The status lists the held workers first. So a worker that it has left out may be held only if all listed workers are. */
     public Optional<String> whyNotDrainable(String worker) {
-        List<ProtectedClusterStatus.Worker> listed = status.map(ProtectedClusterStatus::workers).orElse(List.of());
-        boolean mayBeOmitted = status.map(ProtectedClusterStatus::omittedWorkers).isPresent()
-                && listed.stream().allMatch(one -> one.drainable() == ConditionStatus.False);
+        List<ProtectedClusterStatus.Worker> listed =
+                status.map(ProtectedClusterStatus::workers).orElse(List.of());
+        boolean mayBeOmitted =
+                status.map(ProtectedClusterStatus::omittedWorkers).isPresent()
+                        && listed.stream().allMatch(one -> one.drainable() == ConditionStatus.False);
         return listed.stream()
                 .filter(one -> one.name().equals(worker))
                 .findFirst()

@@ -80,7 +80,8 @@ record AdmissionRequest(Map<String, String> fields, Set<String> restarted) {
                 }
             }
         }
-        AdmissionRequest request = new AdmissionRequest(Map.copyOf(fields),
+        AdmissionRequest request = new AdmissionRequest(
+                Map.copyOf(fields),
                 "resize".equals(fields.get(SUBRESOURCE)) ? ResizeReader.restartedContainers(body) : Set.of());
         if (!request.text(VERSION).equals(API_VERSION) || request.uid().isEmpty()) {
             throw new IOException("apiVersion or request.uid is wrong or missing");
@@ -124,7 +125,8 @@ record AdmissionRequest(Map<String, String> fields, Set<String> restarted) {
         if (is("DELETE", "") && !isForced() && !text(USER).startsWith(KUBELET) && !COLLECTORS.contains(text(USER))) {
             return Optional.of(of(Disruption.Kind.DELETION, DELETED_UID));
         }
-        return Optional.of(of(Disruption.Kind.RESIZE, DELETED_UID)).filter(resize -> is("UPDATE", "resize") && !restarted.isEmpty());
+        return Optional.of(of(Disruption.Kind.RESIZE, DELETED_UID))
+                .filter(resize -> is("UPDATE", "resize") && !restarted.isEmpty());
     }
 
     /** The API server fills in the pod's own grace period before it calls the webhook ({@code BeforeDelete}). */

@@ -5,7 +5,6 @@ import dev.redismaintenance.operator.drains.AdmissionResponse;
 import io.vertx.core.json.JsonObject;
 import java.net.HttpURLConnection;
 import java.util.List;
-import java.util.Optional;
 
 /** An HTTP response of the webhook. The API server applies the failure policy to every status but 200. */
 record Answer(Outcome outcome, int status, String json) {
@@ -20,7 +19,9 @@ record Answer(Outcome outcome, int status, String json) {
         JsonObject response = new JsonObject().put("uid", uid).put("allowed", allowed);
         if (decided instanceof AdmissionResponse.Refused refused) {
             JsonObject status = status(TOO_MANY_REQUESTS, refused.message()).put("reason", "TooManyRequests");
-            response.put("status", refused.retry() ? status.put("details", new JsonObject().put("retryAfterSeconds", 1)) : status);
+            response.put(
+                    "status",
+                    refused.retry() ? status.put("details", new JsonObject().put("retryAfterSeconds", 1)) : status);
         } else if (decided instanceof AdmissionResponse.Allowed passed) {
             passed.warning().ifPresent(text -> response.put("warnings", List.of(text)));
         }
@@ -28,8 +29,7 @@ record Answer(Outcome outcome, int status, String json) {
                 .put("apiVersion", AdmissionRequest.API_VERSION)
                 .put("kind", "AdmissionReview")
                 .put("response", response);
-        return new Answer(
-                allowed ? Outcome.Allowed : Outcome.Refused, HttpURLConnection.HTTP_OK, review.encode());
+        return new Answer(allowed ? Outcome.Allowed : Outcome.Refused, HttpURLConnection.HTTP_OK, review.encode());
     }
 
     /** The body is a Status, so that the API server repeats the message in its own error. */

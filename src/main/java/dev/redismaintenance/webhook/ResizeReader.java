@@ -19,7 +19,8 @@ final class ResizeReader {
     static Set<String> restartedContainers(byte[] review) throws IOException {
         JsonNode request = JSON.readTree(review).path("request");
         Map<String, JsonNode> before = new HashMap<>();
-        request.at("/oldObject/spec/containers").forEach(container -> before.put(container.path("name").asText(), container));
+        request.at("/oldObject/spec/containers")
+                .forEach(container -> before.put(container.path("name").asText(), container));
         Set<String> restarted = new HashSet<>();
         for (JsonNode container : request.at("/object/spec/containers")) {
             String name = container.path("name").asText();
@@ -34,8 +35,12 @@ final class ResizeReader {
     private static boolean restarts(JsonNode before, JsonNode after) {
         for (JsonNode policy : after.path("resizePolicy")) {
             String resource = policy.path("resourceName").asText();
-            boolean changes = !before.at("/resources/limits").path(resource).equals(after.at("/resources/limits").path(resource))
-                    || !before.at("/resources/requests").path(resource).equals(after.at("/resources/requests").path(resource));
+            boolean changes = !before.at("/resources/limits")
+                            .path(resource)
+                            .equals(after.at("/resources/limits").path(resource))
+                    || !before.at("/resources/requests")
+                            .path(resource)
+                            .equals(after.at("/resources/requests").path(resource));
             if (changes && policy.path("restartPolicy").asText().equals("RestartContainer")) {
                 return true;
             }

@@ -9,7 +9,6 @@ import java.net.HttpURLConnection;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,7 +41,8 @@ final class Reviewer {
         }
         return request.disruption(ownNamespace)
                 .map(disruption -> judge(request.uid(), disruption, patience(disruption, timeout)))
-                .orElseGet(() -> CompletableFuture.completedFuture(Answer.review(request.uid(), AdmissionResponse.allowed())));
+                .orElseGet(() ->
+                        CompletableFuture.completedFuture(Answer.review(request.uid(), AdmissionResponse.allowed())));
     }
 
     /** Half of the time is left for the way, because a late refusal lets a pod go. A deletion passes in either case. */

@@ -51,7 +51,8 @@ class WebhookServerTest {
                 (disruption, patience) -> {
                     CompletableFuture<Optional<String>> answer = verdict;
                     asked.add(disruption);
-                    return answer.thenCompose(refusal -> Policies.of(any -> refusal).answer(disruption, patience));
+                    return answer.thenCompose(
+                            refusal -> Policies.of(any -> refusal).answer(disruption, patience));
                 },
                 "home");
         WebhookSettings settings = new WebhookSettings(

@@ -136,7 +136,9 @@ public record DrainSource(Informers informers, Set<String> removalTaints) implem
 
     @Override
     public Optional<ScaleDown> scaleDown(String namespace, String pod) {
-        return informers.pods().get(namespace, pod)
+        return informers
+                .pods()
+                .get(namespace, pod)
                 .flatMap(found -> statefulSet(namespace, found))
                 .filter(set -> !set.keeps(pod) && !set.deleted())
                 .map(set -> new ScaleDown(set.replicas() == 0, set.deletesClaims()));
@@ -144,7 +146,10 @@ public record DrainSource(Informers informers, Set<String> removalTaints) implem
 
     @Override
     public Optional<String> whyNotDrainable(String namespace, PodFacts pod) {
-        return informers.optIns().reportOf(namespace, pod).flatMap(report -> pod.kubernetesNode().flatMap(report::whyNotDrainable));
+        return informers
+                .optIns()
+                .reportOf(namespace, pod)
+                .flatMap(report -> pod.kubernetesNode().flatMap(report::whyNotDrainable));
     }
 
     @Override

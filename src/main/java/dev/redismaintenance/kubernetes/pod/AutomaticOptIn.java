@@ -18,7 +18,9 @@ public final class AutomaticOptIn {
 
     /** Returns what the annotation says, unless it is missing or invalid. */
     public static Optional<Boolean> choice(ObjectMeta metadata) {
-        return value(metadata).filter(text -> text.equals("true") || text.equals("false")).map(Boolean::valueOf);
+        return value(metadata)
+                .filter(text -> text.equals("true") || text.equals("false"))
+                .map(Boolean::valueOf);
     }
 
     /** @param annotations may be null, as fabric8 returns it for an object without any */

@@ -63,8 +63,13 @@ public record StatefulSetFacts(
         Optional<StatefulSetStatus> status = Optional.ofNullable(set.getStatus());
         long generation = Objects.requireNonNullElse(set.getMetadata().getGeneration(), 0L);
         int wanted = UpdatePlanReader.replicas(set);
-        int toUpdate = UpdatePlanReader.read(set).filter(UpdatePlan::rolling).map(plan -> wanted - plan.partition()).orElse(0);
-        return status.map(StatefulSetStatus::getObservedGeneration).filter(observed -> observed < generation).isPresent()
+        int toUpdate = UpdatePlanReader.read(set)
+                .filter(UpdatePlan::rolling)
+                .map(plan -> wanted - plan.partition())
+                .orElse(0);
+        return status.map(StatefulSetStatus::getObservedGeneration)
+                        .filter(observed -> observed < generation)
+                        .isPresent()
                 || status.map(StatefulSetStatus::getReplicas).orElse(0) > wanted
                 || status.map(StatefulSetStatus::getUpdatedReplicas).orElse(0) < toUpdate;
     }

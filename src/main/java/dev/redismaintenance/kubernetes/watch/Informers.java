@@ -61,9 +61,7 @@ public final class Informers {
     private final ReducedCache<StatefulSet, StatefulSetFacts> sets =
             new ReducedCache<>(StatefulSet::new, set -> Optional.of(StatefulSetFacts.of(set)), change -> {});
     private final ReducedCache<Namespace, Boolean> askingNamespaces = new ReducedCache<>(
-            Namespace::new,
-            namespace -> AutomaticOptIn.choice(namespace.getMetadata()),
-            change -> {});
+            Namespace::new, namespace -> AutomaticOptIn.choice(namespace.getMetadata()), change -> {});
     private final ReducedCache<ProtectedCluster, StoredReport> reports =
             new ReducedCache<>(ProtectedCluster::new, resource -> Optional.of(StoredReport.of(resource)), change -> {});
     private final OptIns optIns = new OptIns(pods, sets, askingNamespaces, reports);

@@ -87,7 +87,10 @@ public final class MaintenanceCache {
 
     private static NodeMaintenance newer(NodeMaintenance known, NodeMaintenance other) {
         String version = known.getMetadata().getResourceVersion();
-        return ResourceVersions.later(version, other.getMetadata().getResourceVersion()).equals(version) ? known : other;
+        return ResourceVersions.later(version, other.getMetadata().getResourceVersion())
+                        .equals(version)
+                ? known
+                : other;
     }
 
     private static String uid(NodeMaintenance resource) {

@@ -65,19 +65,23 @@ public final class OptIns {
 
     public Optional<StoredReport> reportOf(String namespace, PodFacts pod) {
         return reports(namespace).stream()
-                .filter(report -> report.workloads().stream().anyMatch(workload -> workload.name().equals(OptedInWorkload.nameOf(pod))))
+                .filter(report -> report.workloads().stream()
+                        .anyMatch(workload -> workload.name().equals(OptedInWorkload.nameOf(pod))))
                 .findFirst();
     }
 
     private boolean asks(String namespace, String set) {
-        return sets.get(namespace, set).filter(StatefulSetFacts::automatic).isPresent() || inherits(namespace, set) || finishesUpdate(namespace, set);
+        return sets.get(namespace, set).filter(StatefulSetFacts::automatic).isPresent()
+                || inherits(namespace, set)
+                || finishesUpdate(namespace, set);
     }
 
     /** A deployment that replaces the StatefulSet drops the annotation and changes the template in one write. */
     private boolean finishesUpdate(String namespace, String set) {
         return sets.get(namespace, set)
                 .filter(facts -> facts.changesPods() && !facts.says(false))
-                .flatMap(facts -> record(namespace, set).filter(earlier -> earlier.annotatedUid().equals(facts.uid())))
+                .flatMap(facts -> record(namespace, set)
+                        .filter(earlier -> earlier.annotatedUid().equals(facts.uid())))
                 .isPresent();
     }
 
@@ -184,8 +188,11 @@ public final class OptIns {
                 .flatMap(report -> report.workloads().stream())
                 .map(ProtectedClusterStatus.Workload::name)
                 .filter(name -> byName.containsKey(name)
-                        && byName.get(name).stream().noneMatch(pod -> covers(namespace, pod) || pods.hasOptedOut(namespace, pod)))
-                .filter(name -> sets.get(namespace, name).filter(set -> set.says(false) || set.deleted()).isEmpty())
+                        && byName.get(name).stream()
+                                .noneMatch(pod -> covers(namespace, pod) || pods.hasOptedOut(namespace, pod)))
+                .filter(name -> sets.get(namespace, name)
+                        .filter(set -> set.says(false) || set.deleted())
+                        .isEmpty())
                 .map(name -> new OptedInWorkload(name, Optional.empty(), false, Optional.empty(), byName.get(name)))
                 .toList();
     }
@@ -195,7 +202,8 @@ public final class OptIns {
         Optional<ProtectedClusterStatus.Workload> earlier = inheritance(namespace, name);
         Optional<String> connection = set.flatMap(StatefulSetFacts::connection);
         if (earlier.isEmpty()) {
-            Optional<String> uid = set.filter(facts -> facts.says(true) || finishesUpdate(namespace, name)).map(StatefulSetFacts::uid);
+            Optional<String> uid = set.filter(facts -> facts.says(true) || finishesUpdate(namespace, name))
+                    .map(StatefulSetFacts::uid);
             return Optional.of(new OptedInWorkload(name, uid, false, connection, own));
         }
         // a StatefulSet whose pods go with it leaves nothing to adopt; an heir may later be without pods for a while

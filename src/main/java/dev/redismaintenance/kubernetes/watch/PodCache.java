@@ -62,7 +62,9 @@ public final class PodCache {
     private record Lag(Optional<String> version, Object identity) {
 
         Lag and(Lag next) {
-            return new Lag(version.flatMap(one -> next.version.map(other -> ResourceVersions.later(one, other))), next.identity);
+            return new Lag(
+                    version.flatMap(one -> next.version.map(other -> ResourceVersions.later(one, other))),
+                    next.identity);
         }
     }
 
@@ -178,11 +180,16 @@ public final class PodCache {
     Set<String> lagging(String namespace) {
         lagging.forEach((pod, lag) -> {
             String cached = versions.getOrDefault(pod, "");
-            if (lag.version().filter(wanted -> ResourceVersions.later(wanted, cached).equals(cached)).isPresent()) {
+            if (lag.version()
+                    .filter(wanted -> ResourceVersions.later(wanted, cached).equals(cached))
+                    .isPresent()) {
                 lagging.remove(pod, lag);
             }
         });
-        return lagging.keySet().stream().filter(pod -> pod.namespace().equals(namespace)).map(PodName::name).collect(Collectors.toSet());
+        return lagging.keySet().stream()
+                .filter(pod -> pod.namespace().equals(namespace))
+                .map(PodName::name)
+                .collect(Collectors.toSet());
     }
 
     /** Reads a pod directly, and learns from the result whether the cache lags behind it. */
@@ -195,7 +202,8 @@ public final class PodCache {
         if (facts.equals(get(namespace, name))) {
             before.ifPresent(write -> lagging.remove(key, write));
         } else {
-            lagging.merge(key, new Lag(pod.map(found -> found.getMetadata().getResourceVersion()), new Object()), Lag::and);
+            lagging.merge(
+                    key, new Lag(pod.map(found -> found.getMetadata().getResourceVersion()), new Object()), Lag::and);
         }
         return facts;
     }
@@ -224,7 +232,8 @@ public final class PodCache {
             return Optional.empty();
         }
         boolean server = matters(pod);
-        versions.compute(PodName.of(pod), (name, before) -> server ? pod.getMetadata().getResourceVersion() : null);
+        versions.compute(
+                PodName.of(pod), (name, before) -> server ? pod.getMetadata().getResourceVersion() : null);
         boolean avoidsOthers = ServerPods.avoidsOthers(pod);
         return server || avoidsOthers
                 ? Optional.of(new Entry(

@@ -111,8 +111,7 @@ public final class PodSource {
         Set<String> names = new HashSet<>(query.fresh());
         query.names().stream().filter(name -> !pods.containsKey(name)).forEach(names::add);
         pods.values().stream()
-                .filter(pod ->
-                        query.matches(pod) && lagging.contains(pod.name()) && !selected.containsKey(pod.name()))
+                .filter(pod -> query.matches(pod) && lagging.contains(pod.name()) && !selected.containsKey(pod.name()))
                 .forEach(pod -> names.add(pod.name()));
         pods.putAll(selected);
         get(namespace, names, cache).forEach((name, pod) -> pods.compute(name, (key, cached) -> pod.orElse(null)));

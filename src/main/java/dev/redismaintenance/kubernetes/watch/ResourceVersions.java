@@ -5,7 +5,8 @@ import java.util.Comparator;
 /** Orders the resourceVersions of one kind as numbers, like the mutation cache of client-go. */
 final class ResourceVersions {
 
-    private static final Comparator<String> BY_NUMBER = Comparator.comparing(String::length).thenComparing(Comparator.naturalOrder());
+    private static final Comparator<String> BY_NUMBER =
+            Comparator.comparing(String::length).thenComparing(Comparator.naturalOrder());
 
     private ResourceVersions() {}
 

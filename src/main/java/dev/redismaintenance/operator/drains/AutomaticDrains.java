@@ -39,7 +39,8 @@ public record AutomaticDrains(
             return Optional.of(PERIOD);
         });
         pods.accept((namespace, before, after) -> {
-            if (before.leave().request().isEmpty() && after.flatMap(pod -> pod.leave().request()).isPresent()) {
+            if (before.leave().request().isEmpty()
+                    && after.flatMap(pod -> pod.leave().request()).isPresent()) {
                 queue.add(CHECK);
             }
         });

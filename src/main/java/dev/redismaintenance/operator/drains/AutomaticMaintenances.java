@@ -26,11 +26,15 @@ record AutomaticMaintenances(Kubernetes kubernetes, String namespace) {
         NodeMaintenanceSpec spec = new NodeMaintenanceSpec();
         spec.setNodeName(worker);
         spec.setReason(why);
-        create(worker, spec, Optional.of(LeaveRequest.Kind.Drain).filter(kind -> webhook),
+        create(
+                worker,
+                spec,
+                Optional.of(LeaveRequest.Kind.Drain).filter(kind -> webhook),
                 deadline ? Map.of(Automatic.DEADLINE, "true") : Map.of());
     }
 
-    void createForPod(PodFacts pod, LeaveRequest.Kind kind, Map<String, String> annotations) throws KubernetesException {
+    void createForPod(PodFacts pod, LeaveRequest.Kind kind, Map<String, String> annotations)
+            throws KubernetesException {
         NodeMaintenanceSpec spec = new NodeMaintenanceSpec();
         spec.setPodName(pod.name());
         spec.setReason(why(pod, kind));
@@ -49,7 +53,8 @@ record AutomaticMaintenances(Kubernetes kubernetes, String namespace) {
         };
     }
 
-    private void create(String target, NodeMaintenanceSpec spec, Optional<LeaveRequest.Kind> kind, Map<String, String> annotations)
+    private void create(
+            String target, NodeMaintenanceSpec spec, Optional<LeaveRequest.Kind> kind, Map<String, String> annotations)
             throws KubernetesException {
         NodeMaintenance m = new NodeMaintenance();
         m.setSpec(spec);

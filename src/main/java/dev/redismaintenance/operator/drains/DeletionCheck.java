@@ -29,7 +29,8 @@ import org.slf4j.LoggerFactory;
  * Looks once at a deletion, a resize or a scale-down, and creates the NodeMaintenance that fails the shard over. It keeps no state. So any
  * operator pod can go on with a request, and the time limit also holds if the API server calls again after a conflict.
  */
-public record DeletionCheck(ProtectedPods pods, Kubernetes kubernetes, ShardSurvey shards, LeaveRequestRecorder requests, Clock clock) {
+public record DeletionCheck(
+        ProtectedPods pods, Kubernetes kubernetes, ShardSurvey shards, LeaveRequestRecorder requests, Clock clock) {
 
     /** With the time for the last check, a deletion stays below the ten seconds that the manual promises. */
     public static final Duration LONGEST_WAIT = Duration.ofSeconds(7);
@@ -51,7 +52,8 @@ public record DeletionCheck(ProtectedPods pods, Kubernetes kubernetes, ShardSurv
     /** Tells from the caches whether the request needs a look. It does not block. */
     public boolean concerns(Disruption request) {
         boolean optedIn = pods.find(request.namespace(), request.pod())
-                .map(pod -> request.kind() == Disruption.Kind.CONTROLLER_DELETION || pods.wouldHold(request.namespace(), pod))
+                .map(pod -> request.kind() == Disruption.Kind.CONTROLLER_DELETION
+                        || pods.wouldHold(request.namespace(), pod))
                 .orElse(false);
         return optedIn && !request.dryRun();
     }
@@ -66,43 +68,60 @@ public record DeletionCheck(ProtectedPods pods, Kubernetes kubernetes, ShardSurv
         if (starts) {
             return new Result.Pending();
         }
-        Optional<PodFacts> pod = kubernetes.pod(request.namespace(), request.pod()).filter(found -> stopsServer(request, found));
+        Optional<PodFacts> pod =
+                kubernetes.pod(request.namespace(), request.pod()).filter(found -> stopsServer(request, found));
         if (pod.isEmpty()) {
             return new Result.Decided(AdmissionResponse.allowed());
         }
         Optional<MaintenanceRequest> own = maintenanceOf(pod.get(), all);
-        MaintenanceRequest asked = MaintenanceRequest.deletionOf(request.namespace(), pod.get(), kind(request), clock.instant());
+        MaintenanceRequest asked =
+                MaintenanceRequest.deletionOf(request.namespace(), pod.get(), kind(request), clock.instant());
         Optional<Situation> seen = shards.look(own.orElse(asked), all, pod.get(), deadline);
         return seen.isPresent() ? decide(request, seen.get(), own) : new Result.Pending();
     }
 
     private static boolean stopsServer(Disruption request, PodFacts pod) {
         boolean restarts = request.kind() != Disruption.Kind.RESIZE
-                || pod.reach().container().name().map(request.restarted()::contains).orElse(true);
+                || pod.reach()
+                        .container()
+                        .name()
+                        .map(request.restarted()::contains)
+                        .orElse(true);
         // a scale-down can also destroy the files of a server that is down
         boolean hasData = !pod.containerIsDown()
                 || (request.kind() == Disruption.Kind.CONTROLLER_DELETION && pod.running() && pod.mayHaveStoredData());
-        return restarts && hasData && request.uid().map(pod.uid()::equals).orElse(true) && !pod.terminating() && !pod.leave().overridden();
+        return restarts
+                && hasData
+                && request.uid().map(pod.uid()::equals).orElse(true)
+                && !pod.terminating()
+                && !pod.leave().overridden();
     }
 
     private Optional<MaintenanceRequest> maintenanceOf(PodFacts pod, List<MaintenanceRequest> all) {
         return all.stream()
-                .filter(m -> m.wants() && m.deletion()
-                        .filter(deletion -> deletion.phase(Optional.of(pod), clock.instant()) == PendingDeletion.Phase.WAITING)
-                        .isPresent())
+                .filter(m -> m.wants()
+                        && m.deletion()
+                                .filter(deletion -> deletion.phase(Optional.of(pod), clock.instant())
+                                        == PendingDeletion.Phase.WAITING)
+                                .isPresent())
                 .max(MaintenanceRequest.OLDEST_FIRST);
     }
 
     private boolean hasFailed(MaintenanceRequest m) {
-        return m.stage().stalled() || !clock.instant().isBefore(m.deletion().orElseThrow().at().plus(LONGEST_WAIT));
+        return m.stage().stalled()
+                || !clock.instant().isBefore(m.deletion().orElseThrow().at().plus(LONGEST_WAIT));
     }
 
-    private Result decide(Disruption request, Situation s, Optional<MaintenanceRequest> own) throws KubernetesException {
+    private Result decide(Disruption request, Situation s, Optional<MaintenanceRequest> own)
+            throws KubernetesException {
         DeletionPlanner planner = DeletionPlanner.of(s).orElseThrow();
         if (own.isEmpty() && (planner.replacement().isPresent() || planner.mayBePromoted())) {
             PodFacts pod = s.pod().orElseThrow();
             new AutomaticMaintenances(kubernetes, request.namespace())
-                    .createForPod(pod, kind(request), DeletionRequest.of(pod, clock.instant()).annotations());
+                    .createForPod(
+                            pod,
+                            kind(request),
+                            DeletionRequest.of(pod, clock.instant()).annotations());
             return new Result.Pending();
         }
         if (planner.isPrimary() && own.filter(m -> !hasFailed(m)).isPresent()) {
@@ -115,16 +134,22 @@ public record DeletionCheck(ProtectedPods pods, Kubernetes kubernetes, ShardSurv
             return new Result.Decided(answer(request, s.pod().orElseThrow(), loss.get()));
         }
         Optional<String> warning = whyNoHandover(s, planner, own).map(why -> withoutHandover(request, why));
-        return warning.isEmpty() && own.isPresent() ? new Result.HandedOver() : new Result.Decided(new AdmissionResponse.Allowed(warning));
+        return warning.isEmpty() && own.isPresent()
+                ? new Result.HandedOver()
+                : new Result.Decided(new AdmissionResponse.Allowed(warning));
     }
 
-    private static Optional<String> whyNoHandover(Situation s, DeletionPlanner planner, Optional<MaintenanceRequest> own) {
+    private static Optional<String> whyNoHandover(
+            Situation s, DeletionPlanner planner, Optional<MaintenanceRequest> own) {
         if (s.target().filter(Member::reachable).isEmpty()) {
-            boolean noCluster = s.trouble().filter(cause -> cause.reason() == Reason.NotAClusterMember).isPresent();
+            boolean noCluster = s.trouble()
+                    .filter(cause -> cause.reason() == Reason.NotAClusterMember)
+                    .isPresent();
             return Optional.of("the operator cannot read its server").filter(why -> !noCluster);
         }
         if (!planner.isPrimary()) {
-            return Optional.of("it may be the last copy of its shard").filter(why -> DeletionCost.of(s) == DeletionCost.LAST_COPY);
+            return Optional.of("it may be the last copy of its shard")
+                    .filter(why -> DeletionCost.of(s) == DeletionCost.LAST_COPY);
         }
         return Optional.of(own.filter(m -> planner.replacement().isPresent())
                 .map(m -> "the failover has not succeeded in time. See kubectl get events -n " + m.namespace())
@@ -156,13 +181,18 @@ public record DeletionCheck(ProtectedPods pods, Kubernetes kubernetes, ShardSurv
      * @param cause a clause after "because"
      */
     public AdmissionResponse undecided(Disruption request, String cause) {
-        boolean toZero = pods.scaleDown(request.namespace(), request.pod()).filter(ScaleDown::toZero).isPresent();
-        return request.kind().isOnlyDelayed() || toZero ? AdmissionResponse.warning(withoutHandover(request, cause)) : refusal(request, cause);
+        boolean toZero = pods.scaleDown(request.namespace(), request.pod())
+                .filter(ScaleDown::toZero)
+                .isPresent();
+        return request.kind().isOnlyDelayed() || toZero
+                ? AdmissionResponse.warning(withoutHandover(request, cause))
+                : refusal(request, cause);
     }
 
     /** The note on the pod keeps the controller asking. */
     private AdmissionResponse refusal(Disruption request, String cause) {
-        pods.find(request.namespace(), request.pod()).ifPresent(pod -> requests.record(request.namespace(), pod, LeaveRequest.Kind.ScaleDown));
+        pods.find(request.namespace(), request.pod())
+                .ifPresent(pod -> requests.record(request.namespace(), pod, LeaveRequest.Kind.ScaleDown));
         return AdmissionResponse.waits(request.pod(), cause, false);
     }
 

@@ -34,22 +34,27 @@ public record DeletionDelay(DeletionCheck check, Executor executor, Clock clock)
         CompletableFuture<Optional<AdmissionResponse>> result = new CompletableFuture<>();
         executor.execute(() -> look(request, end, result));
         return result.completeOnTimeout(Optional.empty(), patience.toMillis(), TimeUnit.MILLISECONDS)
-                .thenApply(found -> found.orElseGet(() -> check.undecided(request, "its failover is not complete yet")));
+                .thenApply(
+                        found -> found.orElseGet(() -> check.undecided(request, "its failover is not complete yet")));
     }
 
     private void look(Disruption request, Instant end, CompletableFuture<Optional<AdmissionResponse>> result) {
         if (result.isDone()) {
             return;
         }
-        DeletionCheck.Result found = checked(request, Collections.min(List.of(end, clock.instant().plus(LONGEST_LOOK))));
+        DeletionCheck.Result found =
+                checked(request, Collections.min(List.of(end, clock.instant().plus(LONGEST_LOOK))));
         if (found instanceof DeletionCheck.Result.Decided decided) {
             result.complete(Optional.of(decided.response()));
         } else if (found instanceof DeletionCheck.Result.HandedOver) {
             Duration left = Duration.between(clock.instant(), end).minus(PAUSE);
-            result.completeOnTimeout(Optional.of(AdmissionResponse.allowed()), Math.min(left.toMillis(), REDIRECT_TIME.toMillis()),
+            result.completeOnTimeout(
+                    Optional.of(AdmissionResponse.allowed()),
+                    Math.min(left.toMillis(), REDIRECT_TIME.toMillis()),
                     TimeUnit.MILLISECONDS);
         } else {
-            CompletableFuture.delayedExecutor(PAUSE.toMillis(), TimeUnit.MILLISECONDS, executor).execute(() -> look(request, end, result));
+            CompletableFuture.delayedExecutor(PAUSE.toMillis(), TimeUnit.MILLISECONDS, executor)
+                    .execute(() -> look(request, end, result));
         }
     }
 
@@ -57,10 +62,12 @@ public record DeletionDelay(DeletionCheck check, Executor executor, Clock clock)
         try {
             return check.look(request, deadline);
         } catch (KubernetesException e) {
-            return new DeletionCheck.Result.Decided(check.undecided(request, "the operator cannot prepare its stop: " + e.getMessage()));
+            return new DeletionCheck.Result.Decided(
+                    check.undecided(request, "the operator cannot prepare its stop: " + e.getMessage()));
         } catch (RuntimeException e) {
             LOG.error("the webhook cannot check the stop of pod {}/{}", request.namespace(), request.pod(), e);
-            return new DeletionCheck.Result.Decided(check.undecided(request, "the operator met an error of its own. Its log has more"));
+            return new DeletionCheck.Result.Decided(
+                    check.undecided(request, "the operator met an error of its own. Its log has more"));
         }
     }
 }

@@ -12,7 +12,13 @@ import java.util.Set;
  * @param restarted the containers that a resize restarts
  */
 public record Disruption(
-        String namespace, String pod, Optional<String> uid, Kind kind, boolean dryRun, boolean drainable, Set<String> restarted) {
+        String namespace,
+        String pod,
+        Optional<String> uid,
+        Kind kind,
+        boolean dryRun,
+        boolean drainable,
+        Set<String> restarted) {
 
     /** How the pod is to be stopped. */
     public enum Kind {
@@ -36,7 +42,8 @@ public record Disruption(
         restarted = Set.copyOf(restarted);
     }
 
-    public Disruption(String namespace, String pod, Optional<String> uid, Kind kind, boolean dryRun, boolean drainable) {
+    public Disruption(
+            String namespace, String pod, Optional<String> uid, Kind kind, boolean dryRun, boolean drainable) {
         this(namespace, pod, uid, kind, dryRun, drainable, Set.of());
     }
 }

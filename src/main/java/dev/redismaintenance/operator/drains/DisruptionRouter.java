@@ -10,7 +10,8 @@ import java.util.concurrent.CompletableFuture;
  * @param holds  answers evictions and updates, which wait for as long as it takes
  * @param delays answers deletions, resizes and scale-downs, which wait only for a failover
  */
-public record DisruptionRouter(ProtectedPods pods, DisruptionPolicy holds, DisruptionPolicy delays) implements DisruptionPolicy {
+public record DisruptionRouter(ProtectedPods pods, DisruptionPolicy holds, DisruptionPolicy delays)
+        implements DisruptionPolicy {
 
     @Override
     public CompletableFuture<AdmissionResponse> answer(Disruption disruption, Duration patience) {

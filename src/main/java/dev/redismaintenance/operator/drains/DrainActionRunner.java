@@ -2,7 +2,6 @@ package dev.redismaintenance.operator.drains;
 
 import dev.redismaintenance.api.EvictPods;
 import dev.redismaintenance.api.NodeMaintenance;
-import dev.redismaintenance.api.NodeMaintenanceSpec;
 import dev.redismaintenance.cluster.pod.LeaveRequest;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.kubernetes.Kubernetes;
@@ -12,19 +11,12 @@ import dev.redismaintenance.operator.memory.DrainMemory;
 import dev.redismaintenance.operator.resource.Automatic;
 import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.operator.resource.MaintenanceRequest;
-import dev.redismaintenance.operator.resource.ProgressReader;
 import dev.redismaintenance.plan.DrainTarget;
-import dev.redismaintenance.plan.Stage;
 import dev.redismaintenance.plan.machine.DrainAction;
-import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /**
  * Carries out one {@link DrainAction} in a namespace.
@@ -55,13 +47,15 @@ record DrainActionRunner(Kubernetes kubernetes, String namespace, boolean webhoo
             maintenances.createForWorker(name, begin.why(), webhook, begin.deadline());
             return;
         }
-        // a drain may have asked since the pod was cached, and nothing would end the maintenance of a single pod with its label
+        // a drain may have asked since the pod was cached, and nothing would end the maintenance of a single pod with
+        // its label
         Optional<PodFacts> pod = pod(name);
         Optional<LeaveRequest.Kind> kind = pod.flatMap(found -> found.leave().request())
                 .map(LeaveRequest::kind)
                 .filter(last -> last == LeaveRequest.Kind.Eviction || last == LeaveRequest.Kind.Update);
         if (kind.isPresent()) {
-            maintenances.createForPod(pod.get(), kind.get(), Map.of(Automatic.POD_UID, pod.get().uid()));
+            maintenances.createForPod(
+                    pod.get(), kind.get(), Map.of(Automatic.POD_UID, pod.get().uid()));
         }
     }
 

@@ -36,8 +36,7 @@ public final class LeaveRequestRecorder {
     /** The UIDs of the pods with a write that is queued. They bound the queue by the number of protected pods. */
     private final Set<String> queued = ConcurrentHashMap.newKeySet();
 
-    public LeaveRequestRecorder(
-            Kubernetes kubernetes, FreshWorkers workers, Executor writer, Clock clock) {
+    public LeaveRequestRecorder(Kubernetes kubernetes, FreshWorkers workers, Executor writer, Clock clock) {
         this.kubernetes = kubernetes;
         this.workers = workers;
         this.writer = writer;

@@ -95,7 +95,8 @@ public record PodProtection(
         Optional<String> objection = confirmation.objection(namespace, pod, kind, deadline);
         if (objection.isPresent()) {
             record(disruption, pod);
-            return AdmissionResponse.waits(pod.name(), "its release is not confirmed: " + objection.get(), retries(disruption));
+            return AdmissionResponse.waits(
+                    pod.name(), "its release is not confirmed: " + objection.get(), retries(disruption));
         }
         Instant now = clock.instant();
         if (evicts
@@ -108,7 +109,8 @@ public record PodProtection(
         }
         AdmissionResponse response = read(disruption)
                 .filter(last -> !last.uid().equals(pod.uid()) || !last.leave().drainable())
-                .map(last -> hold(disruption, last)).orElseGet(AdmissionResponse::allowed);
+                .map(last -> hold(disruption, last))
+                .orElseGet(AdmissionResponse::allowed);
         if (!clock.instant().isBefore(deadline) && kind == LeaveRequest.Kind.Update && !disruption.dryRun()) {
             // the controller was refused, and only a change of the pod makes it ask again soon
             requests.renew(namespace, pod, kind);
@@ -172,7 +174,8 @@ public record PodProtection(
             return new AdmissionResponse.Refused(waits, false);
         }
         return pods.whyNotDrainable(disruption.namespace(), pod)
-                .<AdmissionResponse>map(why -> new AdmissionResponse.Refused("pod " + pod.name() + " would be held: " + why, false))
+                .<AdmissionResponse>map(
+                        why -> new AdmissionResponse.Refused("pod " + pod.name() + " would be held: " + why, false))
                 .orElseGet(() -> AdmissionResponse.warning(waits));
     }
 

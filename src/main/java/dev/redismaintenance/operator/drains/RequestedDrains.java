@@ -53,10 +53,13 @@ final class RequestedDrains {
             Map<String, String> removals,
             Set<String> deadlines) {
         this.requests = requests;
-        this.asked = requests.counting().stream().filter(one -> !one.kind().isDeletion()).toList();
+        this.asked = requests.counting().stream()
+                .filter(one -> !one.kind().isDeletion())
+                .toList();
         this.all = all;
-        this.automatic =
-                all.stream().filter(m -> m.isAutomaticRoot() && m.deletion().isEmpty()).toList();
+        this.automatic = all.stream()
+                .filter(m -> m.isAutomaticRoot() && m.deletion().isEmpty())
+                .toList();
         this.running = running;
         this.known = running.known();
         this.removals = removals;
@@ -95,12 +98,15 @@ final class RequestedDrains {
     /** The maintenance for a deletion takes no turn, and stands for no other request of its pod. So it is planned by itself. */
     private List<DrainAction> endOfDeletion(MaintenanceRequest m) {
         PendingDeletion.Phase phase = m.deletion().orElseThrow().phase(running.podOf(m), requests.now());
-        boolean continues = phase == PendingDeletion.Phase.WAITING || (phase == PendingDeletion.Phase.STOPPED && running.hasBegun(m));
-        DrainPlanner.Leaving pod = new DrainPlanner.Leaving(m.target(), "", true, Duration.ZERO, false, DrainPlanner.NEVER, false);
+        boolean continues = phase == PendingDeletion.Phase.WAITING
+                || (phase == PendingDeletion.Phase.STOPPED && running.hasBegun(m));
+        DrainPlanner.Leaving pod =
+                new DrainPlanner.Leaving(m.target(), "", true, Duration.ZERO, false, DrainPlanner.NEVER, false);
         String lapsed = phase == PendingDeletion.Phase.EXPIRED
                 ? "the pod was not stopped within " + DeletionRequest.LIFETIME.toSeconds() + " seconds"
                 : "the pod has stopped without a handover";
-        return DrainPlanner.next(continues ? List.of(pod) : List.of(), List.of(running.of(m, lapsed)), Set.of(), Duration.ZERO);
+        return DrainPlanner.next(
+                continues ? List.of(pod) : List.of(), List.of(running.of(m, lapsed)), Set.of(), Duration.ZERO);
     }
 
     private void noteRequests() {
@@ -181,7 +187,8 @@ final class RequestedDrains {
                         && m.target().equals(target));
         return new DrainPlanner.Leaving(
                 target,
-                removal.or(() -> waiting.map(one -> AutomaticMaintenances.why(one.pod(), one.kind()))).orElse(""),
+                removal.or(() -> waiting.map(one -> AutomaticMaintenances.why(one.pod(), one.kind())))
+                        .orElse(""),
                 removal.isPresent() || worker.isEmpty(),
                 Duration.ZERO,
                 (waiting.isPresent() || occupied) && !manual,
@@ -201,7 +208,9 @@ final class RequestedDrains {
     /** A drain and an update can ask for a pod in turns. The pod records only the latest request. */
     private Optional<MaintenanceRequest> maintenanceOf(Asked one) {
         return all.stream()
-                .filter(m -> m.holds() && (m.isOfWorker() || m.isOfSinglePod()) && m.deletion().isEmpty())
+                .filter(m -> m.holds()
+                        && (m.isOfWorker() || m.isOfSinglePod())
+                        && m.deletion().isEmpty())
                 .filter(m -> m.isOfWorker()
                         ? one.pod().isOn(m.target().name())
                         : m.pod().equals(one.pod().name()))
@@ -279,13 +288,18 @@ final class RequestedDrains {
 
     /** Returns for each pod that was asked to leave whether it waits for nothing slow. Its maintenance may not have started yet. */
     Map<String, Boolean> underWay(Set<String> declined) {
-        return asked.stream().collect(Collectors.toMap(one -> one.pod().name(), one -> maintenanceOf(one)
-                .map(m -> mostTelling(m, one.pod()).stage())
-                .map(stage -> stage == Stage.ENTERING || stage.servesNothing())
-                .orElseGet(() -> !declined.contains(one.target().name()))));
+        return asked.stream()
+                .collect(Collectors.toMap(
+                        one -> one.pod().name(),
+                        one -> maintenanceOf(one)
+                                .map(m -> mostTelling(m, one.pod()).stage())
+                                .map(stage -> stage == Stage.ENTERING || stage.servesNothing())
+                                .orElseGet(() -> !declined.contains(one.target().name()))));
     }
 
     List<Asked> held() {
-        return requests.counting().stream().filter(one -> !one.pod().leave().drainable()).toList();
+        return requests.counting().stream()
+                .filter(one -> !one.pod().leave().drainable())
+                .toList();
     }
 }

@@ -199,7 +199,9 @@ record RunningDrains(
     /** A successor that does not become ready holds up nobody for long: the safety checks of the next maintenance count it as down. */
     private Pods whereOne(MaintenanceRequest m) {
         Optional<PodFacts> pod = podOf(m);
-        boolean restarted = m.deletion().isPresent() && pod.filter(found -> found.terminating() || m.deletion().get().means(found)).isEmpty();
+        boolean restarted = m.deletion().isPresent()
+                && pod.filter(found -> found.terminating() || m.deletion().get().means(found))
+                        .isEmpty();
         if (pod.isPresent() && pod.map(PodFacts::uid).equals(m.origin().podUid()) && !restarted) {
             return Pods.HERE;
         }

@@ -60,13 +60,15 @@ record ClusterPass(
 
         // 4. Act and report for each pod: its label, its progress and status, and then its step. Reports come first.
         PodEvictor evictor = evictors.get();
-        Map<Boolean, List<PodPlan>> byEffect = confirmed.stream().collect(Collectors.partitioningBy(pod -> pod.effect().isPresent()));
+        Map<Boolean, List<PodPlan>> byEffect = confirmed.stream()
+                .collect(Collectors.partitioningBy(pod -> pod.effect().isPresent()));
         carryOut(byEffect.get(false), byRequest, evictor, result);
         carryOut(byEffect.get(true), byRequest, evictor, result);
     }
 
     /** All releases precede the statuses and events, which take five writes for each pod. A drain waits for its last pod. */
-    private void carryOut(List<PodPlan> plans, Map<String, Reconciliation> byRequest, PodEvictor evictor, PassResult result) {
+    private void carryOut(
+            List<PodPlan> plans, Map<String, Reconciliation> byRequest, PodEvictor evictor, PassResult result) {
         List<PodPlan> toReport = new ArrayList<>();
         for (PodPlan pod : plans) {
             Reconciliation r = byRequest.get(pod.asked().uid());

@@ -21,8 +21,7 @@ record DrainableLabeler(Kubernetes kubernetes) {
     /** Runs before the status is written, so that a program that waits for Ready can evict the pod at once. */
     void grant(Reconciliation r, PodPlan plan) throws KubernetesException {
         // the decision may have become a wait since it was planned
-        boolean granted = plan.grants()
-                && release(r, plan).grants(plan.situation(), plan.decision());
+        boolean granted = plan.grants() && release(r, plan).grants(plan.situation(), plan.decision());
         if (!granted || r.lease().take(r.name()).isPresent()) {
             return;
         }
@@ -91,6 +90,7 @@ record DrainableLabeler(Kubernetes kubernetes) {
     }
 
     private static PodRelease release(Reconciliation r, PodPlan plan) {
-        return new PodRelease(plan.asked(), r.memory().phases().waitedFor(plan.decision().reason(), r.now()), r.now());
+        return new PodRelease(
+                plan.asked(), r.memory().phases().waitedFor(plan.decision().reason(), r.now()), r.now());
     }
 }

@@ -45,7 +45,12 @@ record PodPlan(
 
     /** Returns the plan after its pod has got the label. */
     PodPlan granted() {
-        return new PodPlan(wish, details, effect.map(done -> new Effect(done.kind(), done.request(), done.pods(), false)), deferred, clientCheck);
+        return new PodPlan(
+                wish,
+                details,
+                effect.map(done -> new Effect(done.kind(), done.request(), done.pods(), false)),
+                deferred,
+                clientCheck);
     }
 
     PodPlan with(Decision other) {

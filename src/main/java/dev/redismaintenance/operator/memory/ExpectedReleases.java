@@ -26,13 +26,20 @@ public record ExpectedReleases(Map<String, Optional<Instant>> underWaySince) {
     /** @param underWay by pod: whether its maintenance waits for nothing slow */
     public ExpectedReleases next(Map<String, Boolean> underWay, Instant now) {
         Map<String, Optional<Instant>> next = new HashMap<>();
-        underWay.forEach((pod, quick) ->
-                next.put(pod, underWaySince.getOrDefault(pod, Optional.empty()).or(() -> Optional.of(now)).filter(since -> quick)));
+        underWay.forEach((pod, quick) -> next.put(
+                pod,
+                underWaySince
+                        .getOrDefault(pod, Optional.empty())
+                        .or(() -> Optional.of(now))
+                        .filter(since -> quick)));
         return new ExpectedReleases(next);
     }
 
     /** The first request for a pod is answered before anything is known, and most pods are healthy. */
     public boolean isNear(String pod, Instant now) {
-        return underWaySince.getOrDefault(pod, Optional.of(now)).filter(since -> now.isBefore(since.plus(PATIENCE))).isPresent();
+        return underWaySince
+                .getOrDefault(pod, Optional.of(now))
+                .filter(since -> now.isBefore(since.plus(PATIENCE)))
+                .isPresent();
     }
 }

@@ -105,7 +105,8 @@ record AutomaticSurvey(Kubernetes kubernetes, MaintenanceRequest self, MemberSea
             return Optional.empty();
         }
         boolean scaleDown = self.requestedBy().equals(Optional.of(LeaveRequest.Kind.ScaleDown));
-        return Optional.of(new PendingDeletion(self.deletion().get().phase(s.pod(), now), scaleDown ? scaledAway(s.view()) : Set.of()));
+        return Optional.of(new PendingDeletion(
+                self.deletion().get().phase(s.pod(), now), scaleDown ? scaledAway(s.view()) : Set.of()));
     }
 
     /** A look at one shard knows the nodes of the other shards only by their addresses. */
@@ -113,12 +114,20 @@ record AutomaticSurvey(Kubernetes kubernetes, MaintenanceRequest self, MemberSea
         List<PodFacts> removed = new ArrayList<>();
         for (PodFacts pod : kubernetes.pods(self.namespace())) {
             Optional<String> set = pod.reach().statefulSet();
-            if (set.isPresent() && kubernetes.updateOf(self.namespace(), set.get()).filter(plan -> plan.removes(pod)).isPresent()) {
+            if (set.isPresent()
+                    && kubernetes
+                            .updateOf(self.namespace(), set.get())
+                            .filter(plan -> plan.removes(pod))
+                            .isPresent()) {
                 removed.add(pod);
             }
         }
-        return ids(view, m -> removed.stream()
-                .anyMatch(pod -> m.pod().isPresent() ? m.name().equals(pod.name()) : pod.at(m.address().host())));
+        return ids(
+                view,
+                m -> removed.stream()
+                        .anyMatch(pod -> m.pod().isPresent()
+                                ? m.name().equals(pod.name())
+                                : pod.at(m.address().host())));
     }
 
     /**

@@ -1,7 +1,6 @@
 package dev.redismaintenance.operator.observe;
 
 import dev.redismaintenance.cluster.Role;
-import dev.redismaintenance.cluster.pod.LeaveRequest;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.Member;

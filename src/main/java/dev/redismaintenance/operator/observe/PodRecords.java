@@ -142,7 +142,8 @@ public final class PodRecords {
                 .filter(s -> isOf(s, pod) || labelled.equals(Optional.of(s.name())))
                 .filter(s -> !requests(s).isEmpty() || isLabelled(s))
                 .toList();
-        // comparing two snapshots compares the whole cluster, which took a tenth of a drain's CPU time (measured with 30 pods)
+        // comparing two snapshots compares the whole cluster, which took a tenth of a drain's CPU time (measured with
+        // 30 pods)
         Set<String> names = own.stream().map(Snapshot::name).collect(Collectors.toSet());
         Set<String> replaced =
                 own.stream().flatMap(s -> s.record().replaces().stream()).collect(Collectors.toSet());

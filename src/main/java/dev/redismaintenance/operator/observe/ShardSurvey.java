@@ -29,14 +29,16 @@ public record ShardSurvey(Kubernetes kubernetes, Supplier<ReleaseSurvey> surveys
      * @param asked the request of the pod, or that of its worker
      * @param all   the requests of the namespace
      */
-    public Optional<Situation> look(MaintenanceRequest asked, List<MaintenanceRequest> all, PodFacts pod, Instant deadline)
+    public Optional<Situation> look(
+            MaintenanceRequest asked, List<MaintenanceRequest> all, PodFacts pod, Instant deadline)
             throws KubernetesException {
         ReleaseSurvey survey = surveys.get();
         Observer.Round round = survey.observer()
                 .begin(all, clock.instant(), new ServerAnswers(new TimeLimitedReader(questions, clock, deadline)));
         Situation seen = survey.look(asked, pod.name(), round).situation();
         boolean same = seen.pod()
-                .filter(cached -> cached.uid().equals(pod.uid()) && cached.reach().started().equals(pod.reach().started()))
+                .filter(cached -> cached.uid().equals(pod.uid())
+                        && cached.reach().started().equals(pod.reach().started()))
                 .isPresent();
         return same ? Optional.of(withFreshPods(asked.namespace(), seen, pod)) : Optional.empty();
     }

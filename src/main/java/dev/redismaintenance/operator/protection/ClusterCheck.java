@@ -83,8 +83,14 @@ public record ClusterCheck(
             throw KubernetesException.ofConflict("the workloads of the cluster have changed during the check", null);
         }
         if (!found.isNoCluster() || !group.workloads().stream().allMatch(OptedInWorkload::onlyByNamespace)) {
-            StoredReport report = latest.report().isPresent() ? latest.report().get() : create(namespace, group.freeName(view, all), all);
-            store(namespace, report, new ProtectionStatus(report.status(), clock.instant()).of(found), found.workloads());
+            StoredReport report = latest.report().isPresent()
+                    ? latest.report().get()
+                    : create(namespace, group.freeName(view, all), all);
+            store(
+                    namespace,
+                    report,
+                    new ProtectionStatus(report.status(), clock.instant()).of(found),
+                    found.workloads());
         } else if (latest.report().isPresent()) {
             api.delete(namespace, latest.report().get());
         }
@@ -98,7 +104,8 @@ public record ClusterCheck(
     }
 
     /** The report stays while the pods run and nothing says false, because the alert needs it. */
-    private void endProtection(String namespace, StoredReport report, List<OptedInWorkload> former) throws KubernetesException {
+    private void endProtection(String namespace, StoredReport report, List<OptedInWorkload> former)
+            throws KubernetesException {
         if (former.isEmpty()) {
             api.delete(namespace, report);
         } else {
@@ -189,7 +196,8 @@ public record ClusterCheck(
     }
 
     /** The warnings follow the write, so that only the operator pod whose write has succeeded publishes them. */
-    private void store(String namespace, StoredReport report, ProtectedClusterStatus status, List<OptedInWorkload> workloads)
+    private void store(
+            String namespace, StoredReport report, ProtectedClusterStatus status, List<OptedInWorkload> workloads)
             throws KubernetesException {
         if (!report.status().equals(Optional.of(status))) {
             api.write(namespace, report, status);

@@ -145,7 +145,9 @@ record ProtectionStatus(Optional<ProtectedClusterStatus> before, Instant now) {
                 ProtectionReason.AnnotationRemoved.name(),
                 TimeText.of(now),
                 List.of(condition(PROTECTED, Judgement.of(ProtectionReason.AnnotationRemoved))),
-                former.stream().map(one -> new ProtectedClusterStatus.Workload(one.name(), null, null)).toList(),
+                former.stream()
+                        .map(one -> new ProtectedClusterStatus.Workload(one.name(), null, null))
+                        .toList(),
                 List.of(),
                 null);
     }

@@ -35,8 +35,14 @@ record WorkloadGroup(Optional<StoredReport> report, List<OptedInWorkload> worklo
 
     /** @param all the former workloads of the namespace */
     WorkloadGroup withFormer(List<OptedInWorkload> all) {
-        List<String> listed = report.stream().flatMap(one -> one.workloads().stream()).map(ProtectedClusterStatus.Workload::name).toList();
-        return new WorkloadGroup(report, workloads, all.stream().filter(one -> listed.contains(one.name())).toList());
+        List<String> listed = report.stream()
+                .flatMap(one -> one.workloads().stream())
+                .map(ProtectedClusterStatus.Workload::name)
+                .toList();
+        return new WorkloadGroup(
+                report,
+                workloads,
+                all.stream().filter(one -> listed.contains(one.name())).toList());
     }
 
     /** Returns what a new check is due for if it changes. */

@@ -34,7 +34,10 @@ public record DeletionRequest(String podUid, Instant at, Instant started) {
     }
 
     private static Instant time(NodeMaintenance m, String annotation) {
-        return Intent.annotation(m, annotation).filter(TimeText::isTime).map(Instant::parse).orElse(Instant.EPOCH);
+        return Intent.annotation(m, annotation)
+                .filter(TimeText::isTime)
+                .map(Instant::parse)
+                .orElse(Instant.EPOCH);
     }
 
     public Map<String, String> annotations() {
@@ -43,7 +46,8 @@ public record DeletionRequest(String podUid, Instant at, Instant started) {
 
     /** Returns whether the pod has the very run of the server that the request means. */
     public boolean means(PodFacts pod) {
-        return pod.uid().equals(podUid) && pod.reach().started().orElse(Instant.EPOCH).equals(started);
+        return pod.uid().equals(podUid)
+                && pod.reach().started().orElse(Instant.EPOCH).equals(started);
     }
 
     public Phase phase(Optional<PodFacts> pod, Instant now) {

@@ -144,7 +144,9 @@ public record MaintenanceRequest(
                         Children.turn(m),
                         Automatic.hasDeadline(m),
                         Automatic.podUid(m),
-                        Automatic.requestedBy(m).filter(LeaveRequest.Kind::isDeletion).map(kind -> DeletionRequest.read(m)),
+                        Automatic.requestedBy(m)
+                                .filter(LeaveRequest.Kind::isDeletion)
+                                .map(kind -> DeletionRequest.read(m)),
                         OverrideRequest.of(m)),
                 owner,
                 new State(
@@ -164,7 +166,8 @@ public record MaintenanceRequest(
         NodeMaintenanceSpec spec = new NodeMaintenanceSpec();
         spec.setNodeName(worker);
         Optional<LeaveRequest.Kind> kind = Optional.of(LeaveRequest.Kind.Drain).filter(drain -> webhook);
-        Origin origin = new Origin(true, kind, Scope.MACHINE, 0, false, Optional.empty(), Optional.empty(), Overrides.NONE);
+        Origin origin =
+                new Origin(true, kind, Scope.MACHINE, 0, false, Optional.empty(), Optional.empty(), Overrides.NONE);
         return new MaintenanceRequest(
                 namespace, worker, worker, TimeText.of(now), spec, origin, Optional.empty(), State.UNSAVED);
     }
@@ -173,15 +176,30 @@ public record MaintenanceRequest(
     public static MaintenanceRequest deletionOf(String namespace, PodFacts pod, LeaveRequest.Kind kind, Instant now) {
         NodeMaintenanceSpec spec = new NodeMaintenanceSpec();
         spec.setPodName(pod.name());
-        Origin origin = new Origin(true, Optional.of(kind), Scope.MOVE, 0, false, Optional.of(pod.uid()),
-                Optional.of(DeletionRequest.of(pod, now)), Overrides.NONE);
-        return new MaintenanceRequest(namespace, pod.name(), pod.uid(), TimeText.of(now), spec, origin, Optional.empty(), State.UNSAVED);
+        Origin origin = new Origin(
+                true,
+                Optional.of(kind),
+                Scope.MOVE,
+                0,
+                false,
+                Optional.of(pod.uid()),
+                Optional.of(DeletionRequest.of(pod, now)),
+                Overrides.NONE);
+        return new MaintenanceRequest(
+                namespace, pod.name(), pod.uid(), TimeText.of(now), spec, origin, Optional.empty(), State.UNSAVED);
     }
 
     /** Returns what this request of a worker asks of one of its pods. */
     public MaintenanceRequest forPod(String pod) {
         Origin last = new Origin(
-                automatic(), requestedBy(), Scope.PART, Integer.MAX_VALUE, false, Optional.empty(), Optional.empty(), Overrides.NONE);
+                automatic(),
+                requestedBy(),
+                Scope.PART,
+                Integer.MAX_VALUE,
+                false,
+                Optional.empty(),
+                Optional.empty(),
+                Overrides.NONE);
         return new MaintenanceRequest(
                 namespace,
                 name + "-" + pod,

@@ -32,7 +32,8 @@ public record LeaveRequests(
     /** The controller tries to delete a pod before it writes the new revision to the status of the StatefulSet. */
     private static final Duration STATUS_LAG = Duration.ofSeconds(5);
 
-    private static final Set<LeaveRequest.Kind> BY_CONTROLLER = Set.of(LeaveRequest.Kind.Update, LeaveRequest.Kind.ScaleDown);
+    private static final Set<LeaveRequest.Kind> BY_CONTROLLER =
+            Set.of(LeaveRequest.Kind.Update, LeaveRequest.Kind.ScaleDown);
 
     /** A pod with a request that counts. */
     public record Asked(PodFacts pod, LeaveRequest.Kind kind, Instant at) {
@@ -52,7 +53,8 @@ public record LeaveRequests(
     public List<PodFacts> lapsed() {
         return recorded().stream()
                 .filter(asked -> !counts(asked))
-                .filter(asked -> !BY_CONTROLLER.contains(asked.kind()) || age(asked).compareTo(STATUS_LAG) >= 0)
+                .filter(asked ->
+                        !BY_CONTROLLER.contains(asked.kind()) || age(asked).compareTo(STATUS_LAG) >= 0)
                 .map(Asked::pod)
                 .toList();
     }
@@ -72,7 +74,8 @@ public record LeaveRequests(
                 recent && asked.pod().kubernetesNode().filter(leaving::contains).isPresent();
             case Eviction -> recent;
             case Update -> outdated(asked.pod()) && isLatest(asked);
-            case ScaleDown -> plan(asked.pod()).filter(plan -> plan.removes(asked.pod())).isPresent();
+            case ScaleDown ->
+                plan(asked.pod()).filter(plan -> plan.removes(asked.pod())).isPresent();
             case Deletion, Resize -> false;
         };
     }

@@ -45,13 +45,15 @@ public final class DeletionPlanner {
     /** The server's own word counts too, because the others learn of a failover later. */
     public boolean isPrimary() {
         return s.target()
-                .filter(node -> node.voter() || node.report().filter(r -> !r.own().slots().isEmpty()).isPresent())
+                .filter(node -> node.voter()
+                        || node.report().filter(r -> !r.own().slots().isEmpty()).isPresent())
                 .isPresent();
     }
 
     /** Returns whether an earlier maintenance may make the pod a primary at any moment. */
     public boolean mayBePromoted() {
-        return s.mark().filter(mark -> mark.open()).isPresent() && s.target().filter(Member::reachable).isPresent();
+        return s.mark().filter(mark -> mark.open()).isPresent()
+                && s.target().filter(Member::reachable).isPresent();
     }
 
     /** Returns the replica that is in sync, stays, and can take over. */
@@ -67,21 +69,29 @@ public final class DeletionPlanner {
     /** Returns the decision if the maintenance cannot begin or go on. */
     Optional<Decision> obstacle(String pod) {
         if (deletion.phase() != Phase.WAITING) {
-            String what = deletion.phase() == Phase.EXPIRED ? " was not stopped after all" : " has stopped without a handover";
-            return Optional.of(Decisions.wait(Reason.WaitingForPod, "pod " + pod + what + ", so this maintenance ends"));
+            String what = deletion.phase() == Phase.EXPIRED
+                    ? " was not stopped after all"
+                    : " has stopped without a handover";
+            return Optional.of(
+                    Decisions.wait(Reason.WaitingForPod, "pod " + pod + what + ", so this maintenance ends"));
         }
         if (s.target().filter(Member::reachable).isEmpty()) {
             // the kubelet reports a restart a moment after it
-            return Optional.of(s.begun()
-                    ? Decisions.wait(Reason.WaitingForPod, "pod " + pod + " does not answer")
-                    : Decisions.refuse(Reason.WaitingForPod, "pod " + pod + " does not answer, so it stops without a handover"));
+            return Optional.of(
+                    s.begun()
+                            ? Decisions.wait(Reason.WaitingForPod, "pod " + pod + " does not answer")
+                            : Decisions.refuse(
+                                    Reason.WaitingForPod,
+                                    "pod " + pod + " does not answer, so it stops without a handover"));
         }
         Optional<String> impossible = isPrimary() ? whyNoFailover() : Optional.empty();
         boolean unsettled = !s.view().agreed() && s.remembered().failover().isPresent();
         if (unsettled && (impossible.isPresent() || !isPrimary())) {
-            return Optional.of(Decisions.wait(Reason.WaitingForViews, "the nodes do not agree on the result of a failover yet"));
+            return Optional.of(
+                    Decisions.wait(Reason.WaitingForViews, "the nodes do not agree on the result of a failover yet"));
         }
-        return impossible.map(why -> Decisions.refuse(Reason.NoEligibleReplica, "pod " + pod + " stops without a handover: " + why));
+        return impossible.map(
+                why -> Decisions.refuse(Reason.NoEligibleReplica, "pod " + pod + " stops without a handover: " + why));
     }
 
     /** A failover of a shard whose slots are in a job may lose their keys (valkey#2724). */
@@ -104,7 +114,8 @@ public final class DeletionPlanner {
             return Decisions.wait(Reason.WaitingForRelease, "pod " + pod + " owns no slot, and may be stopped");
         }
         // two failovers at a time fail (measured)
-        if (s.takeovers().stream().anyMatch(other -> other.from().isPresent() && other.to().isEmpty())) {
+        if (s.takeovers().stream()
+                .anyMatch(other -> other.from().isPresent() && other.to().isEmpty())) {
             return Decisions.wait(Reason.WaitingForHandover, "somebody else's failover is under way");
         }
         Member from = s.target().orElseThrow();

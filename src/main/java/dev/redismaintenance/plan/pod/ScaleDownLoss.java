@@ -22,13 +22,15 @@ import java.util.stream.Collectors;
 public record ScaleDownLoss(boolean forGood, String message) {
 
     public static Optional<ScaleDownLoss> of(Situation s, ScaleDown scaleDown) {
-        Set<NodeId> removed = DeletionPlanner.of(s).map(DeletionPlanner::removed).orElse(Set.of());
+        Set<NodeId> removed =
+                DeletionPlanner.of(s).map(DeletionPlanner::removed).orElse(Set.of());
         Optional<Member> primary = s.primary().filter(Member::voter);
         if (scaleDown.toZero() || primary.isEmpty() || s.pod().isEmpty()) {
             return Optional.empty();
         }
         Member node = s.target().orElseThrow();
-        boolean othersStay = s.view().voters().anyMatch(other -> !other.equals(primary.get()) && stays(s, other, removed));
+        boolean othersStay =
+                s.view().voters().anyMatch(other -> !other.equals(primary.get()) && stays(s, other, removed));
         if (!othersStay || keepsCopy(s, node, primary.get(), removed)) {
             return Optional.empty();
         }
@@ -36,12 +38,18 @@ public record ScaleDownLoss(boolean forGood, String message) {
         String what = "the last copy of the slots " + primary.get().slots();
         boolean empty = node.report().filter(report -> report.keys() == 0).isPresent();
         if (empty || keepsFiles(node, pod, scaleDown)) {
-            return Optional.of(new ScaleDownLoss(false, "The scale-down removes pod " + pod.name() + " with " + what + ". "
-                    + (empty ? "They have no keys" : "Its volume keeps the keys") + ". Nobody serves these slots until you scale up again."));
+            return Optional.of(new ScaleDownLoss(
+                    false,
+                    "The scale-down removes pod " + pod.name() + " with " + what + ". "
+                            + (empty ? "They have no keys" : "Its volume keeps the keys")
+                            + ". Nobody serves these slots until you scale up again."));
         }
-        return Optional.of(new ScaleDownLoss(true, "the scale-down would destroy " + what + ". Scale up again, or give the keys up with "
-                + "kubectl label pod " + pod.name() + " -n " + pod.reach().container().namespace()
-                + " redis-maintenance.dev/drainable=true. " + wayOut(s, node, primary.get(), removed)));
+        return Optional.of(new ScaleDownLoss(
+                true,
+                "the scale-down would destroy " + what + ". Scale up again, or give the keys up with "
+                        + "kubectl label pod " + pod.name() + " -n "
+                        + pod.reach().container().namespace()
+                        + " redis-maintenance.dev/drainable=true. " + wayOut(s, node, primary.get(), removed)));
     }
 
     private static boolean stays(Situation s, Member primary, Set<NodeId> removed) {
@@ -50,15 +58,19 @@ public record ScaleDownLoss(boolean forGood, String message) {
 
     /** A replica may go before a primary that is removed too. That primary is judged when its own deletion is asked for. */
     private static boolean keepsCopy(Situation s, Member node, Member primary, Set<NodeId> removed) {
-        boolean followsPrimary = node.role() == Role.REPLICA && (primary.reachable() || node.receivesStream())
+        boolean followsPrimary = node.role() == Role.REPLICA
+                && (primary.reachable() || node.receivesStream())
                 && primary.pod().filter(PodFacts::terminating).isEmpty();
-        return followsPrimary || s.view().shardOf(primary.id())
-                .filter(other -> !other.id().equals(node.id()) && !removed.contains(other.id()))
-                .anyMatch(other -> other.goodCopy() || (!primary.reachable() && hasKeys(other)));
+        return followsPrimary
+                || s.view()
+                        .shardOf(primary.id())
+                        .filter(other -> !other.id().equals(node.id()) && !removed.contains(other.id()))
+                        .anyMatch(other -> other.goodCopy() || (!primary.reachable() && hasKeys(other)));
     }
 
     private static boolean hasKeys(Member replica) {
-        return replica.report().filter(report -> report.keys() > 0).isPresent() && replica.pod().filter(PodFacts::terminating).isEmpty();
+        return replica.report().filter(report -> report.keys() > 0).isPresent()
+                && replica.pod().filter(PodFacts::terminating).isEmpty();
     }
 
     /** A volume that is no claim outlasts its pod unless it is an emptyDir. A silent server is taken to save its keys. */
@@ -80,12 +92,16 @@ public record ScaleDownLoss(boolean forGood, String message) {
                 .anyMatch(replica -> replica.reachable() && !removed.contains(replica.id()))) {
             return "Or wait until its replica is in sync";
         }
-        String weights = s.view().voters()
+        String weights = s.view()
+                .voters()
                 .filter(voter -> voter.equals(primary) || !stays(s, voter, removed))
                 .map(voter -> voter.id().value() + "=0")
                 .collect(Collectors.joining(" "));
-        int port = node.pod().flatMap(pod -> pod.reach().listening().port()).orElse(node.address().port());
+        int port = node.pod()
+                .flatMap(pod -> pod.reach().listening().port())
+                .orElse(node.address().port());
         return "Or move the slots first: "
-                + CliCommand.on(List.of(node), "--cluster rebalance 127.0.0.1:" + port + " --cluster-weight " + weights);
+                + CliCommand.on(
+                        List.of(node), "--cluster rebalance 127.0.0.1:" + port + " --cluster-weight " + weights);
     }
 }

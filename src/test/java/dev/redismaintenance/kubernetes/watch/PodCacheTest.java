@@ -1,7 +1,6 @@
 package dev.redismaintenance.kubernetes.watch;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.redismaintenance.cluster.pod.PodFacts;
@@ -15,6 +14,7 @@ import io.fabric8.kubernetes.client.informers.cache.ItemStore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class PodCacheTest {
@@ -58,7 +58,7 @@ class PodCacheTest {
     void a_pod_that_was_written_lags_until_a_direct_read_finds_the_cache_up_to_date() {
         PodBuilder server = pod("cache-0", "valkey/valkey:9.1");
         put(server);
-        cache.written("cache", "cache-0");
+        cache.written("cache", "cache-0", Optional.empty());
         server.editMetadata()
                 .addToLabels("written", "yes")
                 .endMetadata()
@@ -66,10 +66,23 @@ class PodCacheTest {
                 .withNodeName("worker-1")
                 .endSpec();
         cache.read("cache", "cache-0", () -> Optional.of(server.build()));
-        assertTrue(cache.lags("cache", "cache-0"));
+        assertEquals(Set.of("cache-0"), cache.lagging("cache"));
         put(server);
         cache.read("cache", "cache-0", () -> Optional.of(server.build()));
-        assertFalse(cache.lags("cache", "cache-0"));
+        assertEquals(Set.of(), cache.lagging("cache"));
+    }
+
+    @Test
+    void a_pod_that_was_written_lags_until_the_cache_has_the_version_of_the_last_write() {
+        PodBuilder server = pod("cache-0", "valkey/valkey:9.1");
+        cache.written("cache", "cache-0", Optional.of("100"));
+        cache.written("cache", "cache-0", Optional.of("99"));
+
+        put(server.editMetadata().withResourceVersion("99").endMetadata());
+        assertEquals(Set.of("cache-0"), cache.lagging("cache"));
+
+        put(server.editMetadata().withResourceVersion("101").endMetadata());
+        assertEquals(Set.of(), cache.lagging("cache"));
     }
 
     @Test

@@ -181,7 +181,9 @@ class PodProtectionTest {
     @Test
     void a_dry_run_of_a_released_pod_passes_and_writes_nothing() {
         Disruption dryRun = new Disruption("cache", POD, Optional.empty(), Disruption.Kind.EVICTION, true, false);
-        assertEquals(Optional.empty(), withChecksOf(0).answer(dryRun, PATIENCE).join().refusal());
+        assertEquals(
+                Optional.empty(),
+                withChecksOf(0).answer(dryRun, PATIENCE).join().refusal());
         assertEquals(0, world.kubernetes.writes());
     }
 }

@@ -224,7 +224,8 @@ class DrainOperatorsTest {
         Informers informers = new Informers(client, List.of(), true);
         Kubernetes kubernetes = new Fabric8Kubernetes(client, informers);
         MaintenanceLoop loop = process(kubernetes);
-        stopDrains = new AutomaticDrains(new DrainSource(informers), drainLoop(kubernetes, loop), loop.memory(), waiting -> {})
+        stopDrains = new AutomaticDrains(
+                        new DrainSource(informers), drainLoop(kubernetes, loop), loop.memory(), waiting -> {})
                 .start(informers.pods()::tell);
         Operator operator = new Operator(o -> o.withKubernetesClient(client).withCloseClientOnStop(false));
         operator.register(new NodeMaintenanceReconciler(

@@ -68,12 +68,7 @@ final class ScaleServers {
     /** Leaves the servers to the operator alone, or to the hook alone. */
     void protect(ScaleTrial trial) {
         boolean hook = trial.protection().hook();
-        Kube.in(
-                "annotate",
-                "--overwrite",
-                "statefulsets",
-                "--all",
-                "redis-maintenance.dev/automatic=" + !hook);
+        Kube.in("annotate", "--overwrite", "statefulsets", "--all", "redis-maintenance.dev/automatic=" + !hook);
         if (hook) {
             List<Pod> pods = all.pods();
             trial.drainedOf(workers).stream()

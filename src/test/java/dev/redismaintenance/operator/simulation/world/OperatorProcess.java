@@ -64,10 +64,7 @@ public final class OperatorProcess {
                 api,
                 loop.memory(),
                 new LeaveRequestRecorder(
-                        api,
-                        worker -> Machine.leaving(namespace.workers()).contains(worker),
-                        Runnable::run,
-                        clock),
+                        api, worker -> Machine.leaving(namespace.workers()).contains(worker), Runnable::run, clock),
                 loop.releases()::objection,
                 new AdmissionChecks(Runnable::run, clock),
                 clock);
@@ -108,7 +105,8 @@ public final class OperatorProcess {
     /** Returns the webhook's answer, or empty if the call fails. */
     Optional<Optional<String>> call(Disruption request) {
         List<Optional<String>> answers = new ArrayList<>();
-        whileRunning(() -> answers.add(protection.answer(request, PATIENCE).join().refusal()));
+        whileRunning(
+                () -> answers.add(protection.answer(request, PATIENCE).join().refusal()));
         return answers.stream().filter(answer -> runs()).findFirst();
     }
 
