@@ -107,12 +107,15 @@ enum DisruptionCase {
                     EVICTION,
                     ALL_CORDONED,
                     OPERATOR_DRAINED,
+                    DELETION,
+                    SCALE_DOWN,
+                    HOOK_DELETION,
                     HOOK_DRAIN -> List.of(NOTHING_LOST, NO_FAILED_REQUEST, ROLES_AS_BEFORE);
             case EXPIRY, NO_ROOM -> List.of(NOTHING_LOST, NO_FAILED_REQUEST, ROLES_AS_BEFORE, NO_RESTART);
             case DRY_RUN, CORDONS ->
                 List.of(NOTHING_LOST, NO_FAILED_REQUEST, ROLES_AS_BEFORE, NO_RESTART, NO_MAINTENANCE, NO_FAILOVER);
-            case HOOK_DELETION, HOOK_OPERATOR_STOPPED -> List.of(NOTHING_LOST, NO_FAILED_REQUEST, NO_MAINTENANCE);
-            case OPERATOR_STOPPED, SCALE_DOWN, DELETION, UNINSTALL -> List.of(NO_MAINTENANCE);
+            case HOOK_OPERATOR_STOPPED -> List.of(NOTHING_LOST, NO_FAILED_REQUEST, NO_MAINTENANCE);
+            case OPERATOR_STOPPED, UNINSTALL -> List.of(NO_MAINTENANCE);
         };
     }
 

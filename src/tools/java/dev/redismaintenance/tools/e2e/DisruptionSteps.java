@@ -165,9 +165,6 @@ final class DisruptionSteps {
     void scaleDownAndUp() {
         kubectl("scale", SampleCluster.STATEFUL_SET, "--replicas=5");
         kubectl("wait", "--for=delete", "pod/" + SampleCluster.LAST_POD, "--timeout=60s");
-        String refusals =
-                Kube.in("get", "events", "--field-selector=reason=FailedDelete", "-o", "jsonpath={.items[*].message}");
-        require(refusals.isBlank(), "the scale-down was held: " + refusals);
         kubectl("scale", SampleCluster.STATEFUL_SET, "--replicas=6");
     }
 

@@ -44,6 +44,7 @@ public final class E2e {
         String verdicts;
         String releases;
         String restraint;
+        String stops;
         String soak;
         try (KubernetesClient client = new KubernetesClientBuilder().build(); Installation installation = Installation.of(client, options)) {
             E2e e2e = new E2e(installation);
@@ -62,13 +63,14 @@ public final class E2e {
             verdicts = e2e.verdicts(client, options);
             releases = e2e.releases(client, options);
             restraint = e2e.restraint(client, options);
+            stops = e2e.stops(client, options);
             soak = e2e.soak(client, options);
             failures = e2e.failures;
             installation.show();
         }
         String text = results.text() + SickResult.table(sick) + DisruptionResult.table(disruptions) + HoldScenario.table(holds)
                 + verdicts + releases
-                + restraint + soak + loops + costs
+                + restraint + stops + soak + loops + costs
                 + comparisons.stream().map(Comparison::text).collect(Collectors.joining()) + ClientResult.tables(clients)
                 + scale.stream().map(report -> "\n### " + report.scaleCase().text() + "\n" + report.text()).collect(Collectors.joining());
         Files.writeString(Options.TABLE, text);
@@ -173,6 +175,18 @@ public final class E2e {
                 tried("restraint", () -> new RestraintScenario(client, installation).run(options.restraintCases())).orElse(List.of());
         results.forEach(result -> result.failure().ifPresent(failures::add));
         return RestraintScenario.table(results);
+    }
+
+    private String stops(KubernetesClient client, Options options) {
+        if (!options.stories().contains(ScenarioKind.STOPS)) {
+            return "";
+        }
+        StopScenario scenario = new StopScenario(client, options, installation);
+        List<StopResult> results =
+                options.stopCases().stream().flatMap(stop -> tried(stop.text(), () -> scenario.run(stop)).stream()).toList();
+        scenario.end();
+        results.forEach(result -> failures.addAll(result.violations()));
+        return StopResult.table(results);
     }
 
     private String soak(KubernetesClient client, Options options) {

@@ -4,6 +4,8 @@ import static dev.redismaintenance.tools.e2e.Polling.require;
 
 import io.fabric8.kubernetes.api.model.DeleteOptionsBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.Status;
+import io.fabric8.kubernetes.api.model.StatusDetails;
 import io.fabric8.kubernetes.api.model.policy.v1.EvictionBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
@@ -28,6 +30,8 @@ final class Evictions {
         /** The pod does not exist, or a successor has its name. */
         GONE,
         REFUSED,
+        /** The refusal has {@code Retry-After}. */
+        REFUSED_BRIEFLY,
         FAILED_CALL
     }
 
@@ -44,7 +48,7 @@ final class Evictions {
         }
 
         boolean stays() {
-            return outcome == Outcome.REFUSED || outcome == Outcome.FAILED_CALL;
+            return outcome != Outcome.EVICTED && outcome != Outcome.GONE;
         }
     }
 
@@ -76,6 +80,12 @@ final class Evictions {
             // The client turns the status 404 into null.
             return new Answer(status == null ? Outcome.GONE : Outcome.EVICTED, "");
         } catch (KubernetesClientException e) {
+            if (Optional.ofNullable(e.getStatus())
+                    .map(Status::getDetails)
+                    .map(StatusDetails::getRetryAfterSeconds)
+                    .equals(Optional.of(1))) {
+                return new Answer(Outcome.REFUSED_BRIEFLY, e.getStatus().getMessage());
+            }
             return Answer.ofError(
                             e.getCode(),
                             e.getStatus() == null
@@ -83,6 +93,16 @@ final class Evictions {
                                     : e.getStatus().getMessage())
                     .orElseThrow(() -> e);
         }
+    }
+
+    /** One call of client-go repeats a request up to ten times, for as long as the refusal has Retry-After ({@code with_retry.go}). */
+    Answer askLikeClientGo(Pod pod) {
+        Answer answer = askAndShow(pod);
+        for (int retries = 0; retries < 10 && answer.outcome() == Outcome.REFUSED_BRIEFLY; retries++) {
+            Polling.pause(PAUSE);
+            answer = askAndShow(pod);
+        }
+        return answer;
     }
 
     Answer askAndShow(Pod pod) {

@@ -73,7 +73,11 @@ final class EvidenceSteps {
         cluster.create();
         cluster.protect();
         cluster.shell(cluster.primary(), "touch /faults/slow-stop");
-        Kube.typed("--namespace", Kube.NAMESPACE, "delete", "pod", cluster.primary(), "--wait=false");
+        // the deletion of a collection gets no handover
+        Kube.typed(
+                "delete",
+                "--raw",
+                "/api/v1/namespaces/" + Kube.NAMESPACE + "/pods?fieldSelector=metadata.name=" + cluster.primary());
         try {
             run.requireHeld(cluster.replica(), HOLD, "its primary is terminating");
             if (!cluster.isPrimary(cluster.replica())) {

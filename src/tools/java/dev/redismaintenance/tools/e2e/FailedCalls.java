@@ -41,7 +41,7 @@ record FailedCalls(long open, long closed) {
         return "%d failed calls of the webhook (%d admitted, %d refused)".formatted(total(), open, closed);
     }
 
-    private static long sum(Stream<String> samples) {
+    static long sum(Stream<String> samples) {
         return samples.mapToLong(line -> Math.round(Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1))))
                 .sum();
     }

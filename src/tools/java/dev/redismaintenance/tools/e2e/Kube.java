@@ -7,7 +7,7 @@ import java.util.stream.Stream;
 final class Kube {
     /** Of the servers; the one that the operator serves. */
     static final String NAMESPACE = "redis-maintenance-e2e-caches";
-    private static final String PROGRAM = Cli.onPath("kubectl") ? "kubectl" : Kubectl.program();
+    static final String PROGRAM = Cli.onPath("kubectl") ? "kubectl" : Kubectl.program();
 
     private Kube() {
     }

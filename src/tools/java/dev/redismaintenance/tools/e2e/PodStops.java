@@ -14,6 +14,7 @@ final class PodStops implements ResourceEventHandler<Pod> {
     private static final String EVICTED = "redis-maintenance.dev/evicted";
 
     private final Map<String, String> unreleasedByUid = new ConcurrentHashMap<>();
+    private final Set<String> expected = ConcurrentHashMap.newKeySet();
     private final Set<String> evictionNotes = ConcurrentHashMap.newKeySet();
 
     /** A maintenance names the UID of a pod in an annotation before it evicts that pod. */
@@ -21,6 +22,11 @@ final class PodStops implements ResourceEventHandler<Pod> {
         Optional.ofNullable(maintenance.getMetadata().getAnnotations())
                 .map(all -> all.get(EVICTED))
                 .ifPresent(evictionNotes::add);
+    }
+
+    /** The test is about to stop this pod in a way that needs no release. */
+    void expect(Pod pod) {
+        expected.add(pod.getMetadata().getUid());
     }
 
     /** Pods and maintenances have separate watches, so the notes are compared only now. */
@@ -62,7 +68,9 @@ final class PodStops implements ResourceEventHandler<Pod> {
     }
 
     private void stopped(Pod before) {
-        if (running(before) && !released(before)) {
+        if (running(before)
+                && !released(before)
+                && !expected.contains(before.getMetadata().getUid())) {
             unreleasedByUid.put(
                     before.getMetadata().getUid(), before.getMetadata().getName());
             Cli.say("    Pod %s: stops without a release", before.getMetadata().getName());

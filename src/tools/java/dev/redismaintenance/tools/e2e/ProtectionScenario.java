@@ -178,13 +178,15 @@ final class ProtectionScenario {
         whole.protect();
         await(whole, FIRST_VERDICT, GOOD);
         Kube.in("annotate", "statefulset", whole.name, ANNOTATION + "-");
+        awaitEvent(whole.name, "NotProtected", "AnnotationRemoved");
+        Kube.in("annotate", "statefulset", whole.name, ANNOTATION + "=false");
         await(whole, FIRST_VERDICT, "none");
     }
 
     private void missedHandover() {
         Kube.in("delete", "pod", "split-follower-0");
         split.requireWhole();
-        Kube.in("delete", "pod", "split-leader-1");
+        Kube.in("delete", "pod", "split-leader-1", "--force");
         awaitEvent("split-leader", "StoppedWithoutHandover", "The primary split-leader-1");
         Polling.require(
                 events("split-follower").map(Event::getReason).noneMatch("StoppedWithoutHandover"::equals),

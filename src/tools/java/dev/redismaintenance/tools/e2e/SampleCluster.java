@@ -2,6 +2,7 @@ package dev.redismaintenance.tools.e2e;
 
 import dev.redismaintenance.ground.Waiting;
 import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.ContainerResizePolicy;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.IntOrString;
 import io.fabric8.kubernetes.api.model.LifecycleBuilder;
@@ -82,13 +83,55 @@ final class SampleCluster {
                     () -> isPrimary(LAST_POD) ? Optional.empty() : Optional.of("still a replica"));
         }
         if (protection.annotated()) {
-            Kube.typed("--namespace", Kube.NAMESPACE, "annotate", STATEFUL_SET, "redis-maintenance.dev/automatic=true");
-            Polling.untilNothing(
-                    "the verdict",
-                    Duration.ofSeconds(90),
-                    () -> Optional.of(Kube.in("get", "protectedclusters", "--no-headers"))
-                            .filter(table -> !table.matches("(?s)\\S+ +3 +" + servers.count() + " +True .*")));
+            protect();
         }
+    }
+
+    void protect() {
+        Kube.typed(
+                "--namespace",
+                Kube.NAMESPACE,
+                "annotate",
+                "--overwrite",
+                STATEFUL_SET,
+                "redis-maintenance.dev/automatic=true");
+        Polling.untilNothing(
+                "the verdict",
+                Duration.ofSeconds(90),
+                () -> Optional.of(Kube.in("get", "protectedclusters", "--no-headers"))
+                        .filter(table -> !table.matches("(?s)\\S+ +3 +" + servers.count() + " +True .*")));
+    }
+
+    /** Removes the keys and the events of an earlier run. */
+    void flush() {
+        cli("cache-0", "--cluster call 127.0.0.1:6379 flushall --cluster-only-primaries");
+        client.v1().events().inNamespace(Kube.NAMESPACE).delete();
+    }
+
+    /** Returns the arguments of kubectl that give the pod a CPU request which it has not had. */
+    String[] resize(String pod) {
+        String patch =
+                "{\"spec\":{\"containers\":[{\"name\":\"server\",\"resources\":{\"requests\":{\"cpu\":\"%dm\"}}}]}}";
+        return new String[] {"patch", "pod", pod, "--subresource=resize", "-p", patch.formatted(60 + restarts(pod))};
+    }
+
+    int restarts(String pod) {
+        return client.pods()
+                .inNamespace(Kube.NAMESPACE)
+                .withName(pod)
+                .require()
+                .getStatus()
+                .getContainerStatuses()
+                .get(0)
+                .getRestartCount();
+    }
+
+    String primaryOf(String replica) {
+        String id = servers.settled().of(cli(replica, "cluster myid")).primaryId();
+        return names(servers.pods()).stream()
+                .filter(pod -> cli(pod, "cluster myid").equals(id))
+                .findFirst()
+                .orElseThrow();
     }
 
     /** The StatefulSet goes first, so that no request for one of its pods starts another maintenance. */
@@ -175,6 +218,9 @@ final class SampleCluster {
         if (variations.contains(Variation.NO_PERSISTENCE)) {
             // A replica would otherwise keep the file of its last full copy, and load it at its next start.
             server.getArgs().addAll(List.of("--appendonly", "no", "--save", "", "--rdb-del-sync-files", "yes"));
+        }
+        if (variations.contains(Variation.RESTARTING_RESIZE)) {
+            server.setResizePolicy(List.of(new ContainerResizePolicy("cpu", "RestartContainer")));
         }
         if (variations.contains(Variation.LOCAL_VOLUMES)) {
             statefulSet.getSpec().getVolumeClaimTemplates().get(0).getSpec().setStorageClassName("local");

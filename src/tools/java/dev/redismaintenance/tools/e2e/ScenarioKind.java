@@ -26,6 +26,8 @@ enum ScenarioKind {
     RELEASES,
     /** Runs each {@link RestraintCase}: the operator is never worse than no operator. */
     RESTRAINT,
+    /** Runs each {@link StopCase}: every planned stop gets a handover. */
+    STOPS,
     /** Runs random events in a {@link SoakScenario}. */
     SOAK,
     /** Checks the verdicts of ProtectedClusters in a {@link ProtectionScenario}. */
@@ -47,6 +49,7 @@ enum ScenarioKind {
                 || this == PROTECTION
                 || this == RELEASES
                 || this == RESTRAINT
+                || this == STOPS
                 || this == LOOP
                 || this == COST
                 || this == SOAK;

@@ -25,7 +25,10 @@ record SoakEvent(Kind kind, int target, int other, int operatorPod, Duration tim
         EVICTION,
         ROLLING_UPDATE,
         KILLED_OPERATOR,
-        FROZEN_OPERATOR;
+        FROZEN_OPERATOR,
+        DELETION,
+        RESIZE,
+        SCALE_DOWN;
 
         boolean cordons() {
             return this == DRAIN || this == CANCELLED_DRAIN;
@@ -74,6 +77,9 @@ record SoakEvent(Kind kind, int target, int other, int operatorPod, Duration tim
             case CANCELLED_DRAIN -> "drain %s, and cancel after %d s".formatted(workers.get(target), time.toSeconds());
             case UNCORDON -> "uncordon " + workers.get(target);
             case EVICTION -> "evict cache-" + target;
+            case DELETION -> "delete cache-" + target;
+            case RESIZE -> "resize cache-" + target;
+            case SCALE_DOWN -> "scale down by one pod, and up again";
             case ROLLING_UPDATE -> "rolling update";
             case KILLED_OPERATOR -> "kill an operator pod" + evictions;
             case FROZEN_OPERATOR -> "freeze an operator pod for " + time.toSeconds() + " s" + evictions;

@@ -25,7 +25,8 @@ final class SoakScenario {
         this.options = options;
         this.installation = installation;
         this.workers = RollingScenario.machines(client);
-        this.cluster = new SampleCluster(client, Set.of(Variation.NO_PERSISTENCE), workers);
+        this.cluster =
+                new SampleCluster(client, Set.of(Variation.NO_PERSISTENCE, Variation.RESTARTING_RESIZE), workers);
     }
 
     SoakReport run() {
@@ -36,7 +37,11 @@ final class SoakScenario {
             operator.spread();
             cluster.create(Protection.WEBHOOK);
             return measure(new SoakSteps(
-                    cluster.servers(), new Evictions(client), new OperatorFaults(operator, options.power()), workers));
+                    cluster,
+                    new Evictions(client),
+                    new OperatorFaults(operator, options.power()),
+                    new PodStops(),
+                    workers));
         } finally {
             if (!options.keep()) {
                 cluster.delete();
@@ -47,7 +52,7 @@ final class SoakScenario {
     private SoakReport measure(SoakSteps steps) {
         TrafficPod traffic = TrafficPod.start(options, RollingCluster.client(cluster.servers(), workers), MEGABYTES);
         FailedCalls before = FailedCalls.now();
-        PodStops stops = new PodStops();
+        PodStops stops = steps.stops();
         try (ClusterWatch watch = new ClusterWatch(client, cluster.servers())) {
             watch.notifyOf(stops);
             runEvents(steps);

@@ -14,7 +14,8 @@ import java.util.stream.Collectors;
 import redis.clients.jedis.exceptions.JedisConnectionException;
 
 /** Carries out the {@link SoakEvent}s on the sample cluster. A step returns when its command would, and does not wait for the operator. */
-record SoakSteps(ServerPods servers, Evictions evictions, OperatorFaults faults, List<String> workers) {
+record SoakSteps(
+        SampleCluster cluster, Evictions evictions, OperatorFaults faults, PodStops stops, List<String> workers) {
     /** A slow event is no failure, but one that never ends is. This is longer than the six minutes that a cancelled drain can last. */
     static final Duration TIMEOUT = Duration.ofMinutes(10);
 
@@ -24,12 +25,48 @@ record SoakSteps(ServerPods servers, Evictions evictions, OperatorFaults faults,
             case CANCELLED_DRAIN -> Drain.of(workers.get(event.target()), event.time());
             case UNCORDON -> Kube.typed("uncordon", workers.get(event.target()));
             case EVICTION -> evictions.untilGone(List.of(running(event.target())), TIMEOUT);
+            case DELETION -> kubectl("delete", "pod", besideCopy(event.target()));
+            case RESIZE -> resize(besideCopy(event.target()));
+            case SCALE_DOWN -> scaleDownAndUp(besideCopy(SoakEvent.PODS - 1));
             case ROLLING_UPDATE -> update();
             case KILLED_OPERATOR -> duringHold(event, held -> kill(event, held));
             case FROZEN_OPERATOR ->
                 duringHold(
                         event, held -> faults.whileFrozen(event.operatorPod(), () -> keepAsking(held, event.time())));
         }
+    }
+
+    /** Nothing holds such a stop, so it waits here until each shard has two copies. Earlier maintenances may still be under way. */
+    private String besideCopy(int ordinal) {
+        servers().awaitContainers();
+        servers().settled();
+        Pod pod = running(ordinal);
+        stops.expect(pod);
+        return pod.getMetadata().getName();
+    }
+
+    private void resize(String pod) {
+        int restarts = cluster.restarts(pod);
+        kubectl(cluster.resize(pod));
+        Polling.untilNothing(
+                "the restart of " + pod,
+                TIMEOUT,
+                () -> Optional.of("not yet").filter(text -> cluster.restarts(pod) == restarts));
+    }
+
+    private void scaleDownAndUp(String last) {
+        kubectl("scale", SampleCluster.STATEFUL_SET, "--replicas=" + (SoakEvent.PODS - 1));
+        kubectl("wait", "--for=delete", "pod/" + last, "--timeout=" + TIMEOUT.toSeconds() + "s");
+        kubectl("scale", SampleCluster.STATEFUL_SET, "--replicas=" + SoakEvent.PODS);
+    }
+
+    private static void kubectl(String... arguments) {
+        Cli.say("$ kubectl %s", String.join(" ", arguments));
+        Kube.in(arguments);
+    }
+
+    private ServerPods servers() {
+        return cluster.servers();
     }
 
     private static void update() {
@@ -60,7 +97,7 @@ record SoakSteps(ServerPods servers, Evictions evictions, OperatorFaults faults,
         fault.accept(held);
         // the eviction of a pod that has been replaced fails, and still uses up its budget for two minutes
         // (disruptedPods)
-        Set<String> running = servers.pods().stream()
+        Set<String> running = servers().pods().stream()
                 .filter(PodStops::running)
                 .map(pod -> pod.getMetadata().getUid())
                 .collect(Collectors.toSet());
@@ -76,7 +113,7 @@ record SoakSteps(ServerPods servers, Evictions evictions, OperatorFaults faults,
         try {
             List<String> words = List.of(
                     DirectCluster.ask(pod, server -> server.info("replication")).split("[\\s,:=]+"));
-            return servers.pods().stream()
+            return servers().pods().stream()
                     .filter(PodStops::running)
                     .filter(other -> words.contains(other.getStatus().getPodIP()))
                     .findFirst();
@@ -104,10 +141,10 @@ record SoakSteps(ServerPods servers, Evictions evictions, OperatorFaults faults,
 
     /** Waits for the pod's container, because the eviction of a pod that has not started would test nothing. */
     private Pod running(int ordinal) {
-        String name = servers.name() + "-" + ordinal;
+        String name = servers().name() + "-" + ordinal;
         AtomicReference<Optional<Pod>> found = new AtomicReference<>(Optional.empty());
         Polling.untilNothing("the start of " + name, TIMEOUT, () -> {
-            found.set(servers.pods().stream()
+            found.set(servers().pods().stream()
                     .filter(pod -> pod.getMetadata().getName().equals(name))
                     .filter(PodStops::running)
                     .findFirst());

@@ -14,6 +14,8 @@ enum Variation {
     SHARD_ON_ONE_WORKER,
     /** The pod that a rolling update or a scale-down stops first is a primary. In the sample it is always a replica. */
     LAST_POD_PRIMARY,
+    /** A new CPU request restarts the server. */
+    RESTARTING_RESIZE,
     VALKEY_8,
     /** Each volume is bound to the worker on which its pod first ran. */
     LOCAL_VOLUMES,

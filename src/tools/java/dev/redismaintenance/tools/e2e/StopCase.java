@@ -1,0 +1,55 @@
+package dev.redismaintenance.tools.e2e;
+
+import java.util.Locale;
+import java.util.Set;
+import java.util.function.Function;
+
+/** The planned stops that {@code E2E_STOP_CASES} selects. {@code docs/reference/tools.md} describes each. */
+@SuppressWarnings("ImmutableEnumChecker") // The steps have no state.
+enum StopCase {
+    DELETION(StopSteps::deletePrimary),
+    RESIZE(StopSteps::resizePrimary),
+    SCALE_DOWN(StopSteps::scaleDownAfterDrain),
+    ANNOTATION_REMOVED(StopSteps::updateWithoutAnnotation),
+    EVICTION(StopSteps::evictOnce),
+    DRY_RUN(StopSteps::drainAsDryRun),
+    DELETING_DRAIN(StopSteps::drainWithoutEvictions),
+    PREEMPTION(StopSteps::preemptPrimary),
+    TAINT(StopSteps::taintWorker),
+    FROZEN(StopSteps::deleteWhileFrozen),
+    OTHER_PODS(StopSteps::deleteOtherPods),
+    LAST_COPY(StopSteps::scaleShardAway),
+    ALL_PODS(StopSteps::deleteAllPods),
+    NAMESPACE(StopSteps::deleteNamespace),
+    LIMITED_CPU(StopSteps::evictOnce);
+
+    private final Function<StopSteps, StopSteps.Outcome> steps;
+
+    StopCase(Function<StopSteps, StopSteps.Outcome> steps) {
+        this.steps = steps;
+    }
+
+    StopSteps.Outcome run(StopSteps on) {
+        return steps.apply(on);
+    }
+
+    /** Whether the cluster is of no use afterwards. Its client is not judged then. */
+    boolean endsCluster() {
+        return Set.of(LAST_COPY, ALL_PODS, NAMESPACE).contains(this);
+    }
+
+    /** Whether one run is enough, because the case shows only that something works. */
+    boolean once() {
+        return Set.of(DELETING_DRAIN, PREEMPTION, TAINT, LAST_COPY).contains(this);
+    }
+
+    String chartValues() {
+        return "automatic: { enabled: true, webhook: { enabled: true } }\n"
+                + (this == LIMITED_CPU ? "resources: { limits: { cpu: 200m } }\n" : "");
+    }
+
+    /** Returns the name in {@code E2E_STOP_CASES}. */
+    String text() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+}
