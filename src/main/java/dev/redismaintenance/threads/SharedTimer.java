@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
 /** Runs the periodic checks of the operator. */
 public final class SharedTimer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SharedTimer.class);
-    /** Automatic drains and outdated releases may wait for the API server. The third thread keeps the check of Ready on time. */
+    /** Two checks may wait for the API server at a time. The third thread keeps the check of Ready on time. */
     private static final int THREADS = 3;
 
     private final ScheduledExecutorService executor =

@@ -207,6 +207,12 @@ public final class Scheduler {
         evicted.put(pod, startSeconds.getOrDefault(pod, START_SECONDS));
     }
 
+    /** Deletes a pod that gets no successor, as in a scale-down. */
+    public void removeForGood(String pod) {
+        pods.delete(pod);
+        List.of(evicted, stopping, probed).forEach(timers -> timers.remove(pod));
+    }
+
     boolean pending(String pod) {
         return evicted.containsKey(pod);
     }

@@ -54,7 +54,7 @@ class DrainAndUpdateIT {
                 OperatorRun operator = PackagedOperator.serving(ground, installed, directory);
                 Traffic traffic = Traffic.on(cluster).start()) {
             Placement before = cluster.placement();
-            patiently.until(() -> installed.evict("cache-1", true).getMessage().contains("would have to wait"));
+            patiently.until(() -> installed.probe("cache-1").contains("would have to wait"));
             traffic.awaitWrites(200);
 
             cordon(ground, true);
@@ -88,6 +88,33 @@ class DrainAndUpdateIT {
         }
     }
 
+    @Core
+    @Test
+    void the_deletion_of_a_primary_passes_in_one_call_after_a_failover_and_loses_no_write(@TempDir Path directory) throws Exception {
+        try (Ground ground = new Ground();
+                RedisCluster cluster = annotatedCluster(ground);
+                InstalledWebhook installed = new InstalledWebhook(ground.api, ground.namespace);
+                KubernetesClient person = as(ground, null);
+                OperatorRun operator = PackagedOperator.serving(ground, installed, directory);
+                Traffic traffic = Traffic.on(cluster).start()) {
+            Placement before = cluster.placement();
+            patiently.until(() -> installed.probe("cache-1").contains("would have to wait"));
+            traffic.awaitWrites(200);
+
+            person.pods().inNamespace(ground.namespace).withName("cache-1").delete();
+            try (Jedis replica = cluster.jedis("cache-4")) {
+                assertTrue(replica.info("replication").contains("role:master"), operator.log());
+            }
+
+            cluster.recreatePod("cache-1");
+            awaitRest(ground, installed);
+            assertEquals(before, cluster.placement());
+            Traffic.Report report = traffic.stop();
+            assertEquals(0, report.lost(), report::toString);
+            assertFalse(operator.log().contains("ERROR"), operator.log());
+        }
+    }
+
     @Test
     void the_label_of_the_operator_is_checked_and_that_of_a_person_is_not(@TempDir Path directory) throws Exception {
         try (Ground ground = new Ground();
@@ -95,7 +122,7 @@ class DrainAndUpdateIT {
                 InstalledWebhook installed = new InstalledWebhook(ground.api, ground.namespace);
                 KubernetesClient person = as(ground, null);
                 OperatorRun operator = PackagedOperator.serving(ground, installed, directory)) {
-            patiently.until(() -> installed.evict("cache-1", true).getMessage().contains("would have to wait"));
+            patiently.until(() -> installed.probe("cache-1").contains("would have to wait"));
             Kubernetes kubernetes = new Fabric8Kubernetes(ground.client);
             PodFacts primary = kubernetes.pod(ground.namespace, "cache-1").orElseThrow();
 
@@ -110,7 +137,7 @@ class DrainAndUpdateIT {
                                     .withFieldManager(ApiCalls.FIELD_MANAGER)
                                     .build(),
                             "{\"metadata\":{\"labels\":{\"" + MarkText.DRAINABLE + "\":\"true\"}}}");
-            assertEquals(429, installed.evict("cache-1", true).getCode());
+            assertTrue(installed.probe("cache-1").contains("denied the request"));
             patiently.until(() -> !kubernetes
                     .pod(ground.namespace, "cache-1")
                     .orElseThrow()
@@ -142,7 +169,7 @@ class DrainAndUpdateIT {
                 KubernetesClient person = as(ground, null);
                 OperatorRun operator = PackagedOperator.serving(ground, installed, directory);
                 Jedis replica = cluster.jedis("cache-4")) {
-            patiently.until(() -> installed.evict("cache-4", true).getMessage().contains("would have to wait"));
+            patiently.until(() -> installed.probe("cache-4").contains("would have to wait"));
             assertFalse(isAdmitted(() -> evict(person, ground.namespace, "cache-4")));
             Kubernetes kubernetes = new Fabric8Kubernetes(ground.client);
             patiently.until(() -> kubernetes

@@ -199,6 +199,22 @@ public final class InstalledWebhook implements AutoCloseable {
         }
     }
 
+    /** Sends the operator's own dry run, which a held pod refuses. Returns the message of the answer. */
+    String probe(String pod) {
+        var config = new ConfigBuilder(admin.getConfiguration())
+                .withImpersonateUsername("system:serviceaccount:" + home + ":" + Chart.NAME)
+                .withImpersonateGroups("system:masters")
+                .build();
+        try (KubernetesClient operator = ApiClients.builder().withConfig(config).build()) {
+            return operator.raw(
+                    "/api/v1/namespaces/" + namespace + "/pods/" + pod + "/eviction?dryRun=All",
+                    "POST",
+                    new EvictionBuilder().withNewMetadata().withName(pod).endMetadata().build());
+        } catch (KubernetesClientException e) {
+            return e.getMessage();
+        }
+    }
+
     int port(Webhook webhook) {
         return ports.get(webhook);
     }

@@ -1,5 +1,6 @@
 package dev.redismaintenance.webhook;
 
+import dev.redismaintenance.operator.drains.AdmissionResponse;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -47,6 +48,21 @@ class ReviewerTest {
     }
 
     @Test
+    void only_a_refusal_whose_release_is_near_asks_for_a_retry() {
+        assertTrue(Answer.review("1", new AdmissionResponse.Refused(CAUSE, true)).json().contains("\"retryAfterSeconds\":1"));
+        assertFalse(Answer.review("1", new AdmissionResponse.Refused(CAUSE, false)).json().contains("retryAfterSeconds"));
+    }
+
+    @Test
+    void only_a_dry_run_from_the_namespace_of_the_operator_is_a_probe() {
+        String dryRun = EVICTION.replace("\"dryRun\":false", "\"dryRun\":true");
+        answer(dryRun.replace("kubernetes-admin", "system:serviceaccount:home:operator"));
+        answer(dryRun.replace("kubernetes-admin", "system:serviceaccount:shop:operator"));
+
+        assertEquals(List.of(Disruption.Kind.PROBE, Disruption.Kind.EVICTION), asked.stream().map(Disruption::kind).toList());
+    }
+
+    @Test
     void a_dry_run_is_found_in_the_request_and_in_the_delete_options() {
         answer(EVICTION.replace("\"dryRun\":false", "\"dryRun\":true"));
         answer(Reviews.eviction("cache", "cache-0", "{\"dryRun\":[\"All\"]}"));
@@ -74,7 +90,6 @@ class ReviewerTest {
                 Reviews.eviction("kube-system", "cache-0", "null"),
                 Reviews.deletion("home", "cache-0", Reviews.CONTROLLER, POD),
                 Reviews.deletion("cache", "cache-0", "system:node:worker-1", POD),
-                Reviews.deletion("cache", "cache-0", "system:serviceaccount:cache:statefulset-controller", POD),
                 Reviews.deletion("cache", "", Reviews.CONTROLLER, POD),
                 EVICTION.replace("\"subResource\":\"eviction\"", "\"subResource\":\"binding\""),
                 EVICTION.replace("\"resource\":\"pods\"", "\"resource\":\"secrets\""));

@@ -24,6 +24,11 @@ public final class Reviews {
         return review(namespace, pod, user, "\"operation\":\"DELETE\"", "null", stored);
     }
 
+    /** Both pods are JSON. */
+    public static String resize(String namespace, String pod, String before, String after) {
+        return review(namespace, pod, "kubernetes-admin", "\"operation\":\"UPDATE\",\"subResource\":\"resize\"", after, before);
+    }
+
     private static String review(
             String namespace, String pod, String user, String operation, String object, String oldObject) {
         return """

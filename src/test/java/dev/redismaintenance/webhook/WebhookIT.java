@@ -1,5 +1,7 @@
 package dev.redismaintenance.webhook;
 
+import io.fabric8.kubernetes.api.model.PodBuilder;
+import io.fabric8.kubernetes.api.model.Pod;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -160,6 +162,42 @@ class WebhookIT {
                                 false,
                                 true)),
                 asked);
+    }
+
+    @Test
+    void the_deletion_of_a_running_server_reaches_the_policy_and_passes_while_the_operator_is_down() {
+        install("Fail");
+        Webhook webhook = installed.start(disruption -> {
+            asked.add(disruption);
+            return Optional.empty();
+        });
+
+        List.of("cache-1", "cache-2", "cache-3").forEach(name -> running(name, "valkey/valkey:9.1"));
+        running("web-0", "example.com/redis-apps/web:1");
+        var pods = ground.client.pods().inNamespace(ground.namespace);
+        pods.withName("web-0").delete();
+        pods.withName("cache-1").withGracePeriod(0).delete();
+        pods.withName("cache-2").dryRun().delete();
+        assertEquals(List.of(), asked);
+
+        pods.withName("cache-2").delete();
+        assertEquals(List.of("cache-2 DELETION"), asked.stream().map(one -> one.pod() + " " + one.kind()).toList());
+
+        installed.stop(webhook);
+        pods.withName("cache-3").delete();
+        assertTrue(pods.withName("cache-3").get().isMarkedForDeletion());
+    }
+
+    /** The API server gives a pod its grace period only if the pod has a worker. */
+    private void running(String name, String image) {
+        Pod pod = ground.client.resource(new PodBuilder()
+                        .withNewMetadata().withNamespace(ground.namespace).withName(name).endMetadata()
+                        .withNewSpec().withNodeName("worker-0").addNewContainer().withName("main").withImage(image).endContainer().endSpec()
+                        .build())
+                .create();
+        pod.getStatus().setPhase("Running");
+        pod.getStatus().setPodIP("127.0.0.1");
+        ground.client.resource(pod).updateStatus();
     }
 
     @ParameterizedTest

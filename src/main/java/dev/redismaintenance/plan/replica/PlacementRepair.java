@@ -215,7 +215,7 @@ public final class PlacementRepair {
                 + " to its worker, this moves it, and its shard lacks it meanwhile: " + move(replica.get());
     }
 
-    /** A verdict can be minutes old, and nothing holds a deletion. So the command first asks whether the pod is still a replica. */
+    /** A verdict can be minutes old, and a deletion is never refused. So the command first asks whether the pod is still a replica. */
     private static String move(Member replica) {
         PodFacts pod = replica.pod().orElseThrow();
         String worker = ShellText.quote(pod.kubernetesNode().orElse(""));

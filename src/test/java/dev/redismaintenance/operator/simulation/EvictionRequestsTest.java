@@ -135,9 +135,21 @@ class EvictionRequestsTest {
     }
 
     @Test
-    void a_dry_run_is_refused_and_starts_nothing() {
+    void a_dry_run_passes_unless_the_drain_would_be_held_and_starts_nothing() {
         int writes = world.kubernetes.writes();
-        assertTrue(k.ask("cache-0", Disruption.Kind.EVICTION, true)
+        k.namespace.notDrainable.put("worker-1", "no node has room");
+
+        assertEquals(Optional.empty(), k.ask("cache-0", Disruption.Kind.EVICTION, true));
+        assertEquals(Optional.of("pod cache-1 would be held: no node has room"), k.ask("cache-1", Disruption.Kind.EVICTION, true));
+        k.seconds(10);
+
+        assertEquals(writes, world.kubernetes.writes());
+    }
+
+    @Test
+    void the_probe_of_the_operator_is_refused_and_starts_nothing() {
+        int writes = world.kubernetes.writes();
+        assertTrue(k.ask("cache-0", Disruption.Kind.PROBE, true)
                 .orElseThrow()
                 .contains("A dry run starts no maintenance"));
         k.seconds(10);

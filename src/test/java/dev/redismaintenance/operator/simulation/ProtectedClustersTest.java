@@ -84,6 +84,21 @@ class ProtectedClustersTest {
     }
 
     @Test
+    void a_removed_annotation_gives_one_warning_and_keeps_the_report_until_the_annotation_says_false() {
+        start(true, SAMPLE);
+        await(2, PROTECTED, "True HeldByWebhook");
+
+        reports.notAnnotated.add("cache");
+        reports.annotationRemoved.add("cache");
+        await(15, PROTECTED, "False AnnotationRemoved");
+        namespace.seconds(FIVE_MINUTES);
+        assertEquals(1, warnings().size(), warnings()::toString);
+
+        reports.annotationRemoved.clear();
+        await(15, PROTECTED, "none");
+    }
+
+    @Test
     void at_rest_two_operator_pods_share_the_checks_and_write_nothing_but_the_time() {
         start(true, SAMPLE);
         reports.monitor(true);

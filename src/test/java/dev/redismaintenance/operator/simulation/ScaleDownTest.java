@@ -1,81 +1,95 @@
 package dev.redismaintenance.operator.simulation;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.redismaintenance.cluster.pod.ScaleDown;
+import dev.redismaintenance.memory.Topology;
+import dev.redismaintenance.operator.drains.Disruption;
 import dev.redismaintenance.operator.simulation.world.SingleCluster;
-import dev.redismaintenance.operator.simulation.world.World;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** What becomes of an automatic maintenance whose pod does not return. The loops run in memory. */
+/** The StatefulSet controller removes a pod beyond {@code replicas}. */
 class ScaleDownTest {
-    private final SingleCluster w = SingleCluster.ofThreeWorkers();
-    private final World world = w.world;
+    private static final Disruption.Kind REMOVAL = Disruption.Kind.CONTROLLER_DELETION;
 
-    @Test
-    void a_pod_that_returns_after_a_scale_down_was_undone_is_protected_again() {
-        assertEquals(Optional.empty(), w.insist("cache-5"));
-        w.scaledDown.add("cache-5");
-        world.pods.delete("cache-5");
-        w.seconds(2);
-        w.scaledDown.clear();
-        world.pods.recreate("cache-5");
-        w.untilRestored();
-        assertEquals(List.of("cache-0", "cache-1", "cache-2"), List.copyOf(w.primaries()));
-        assertTrue(w.evict("cache-5").isPresent());
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void the_maintenance_of_a_pod_that_is_scaled_away_ends(boolean drain) {
-        if (drain) {
-            world.pods.cordon("worker-1");
-        }
-        assertEquals(Optional.empty(), w.insist("cache-5"));
-        w.scaledDown.add("cache-5");
-        world.pods.delete("cache-5");
-        world.cluster.personForgets("cache-5");
-        world.pods.uncordon("worker-1");
-        w.untilRestored();
-        assertEquals(List.of("cache-0", "cache-1", "cache-2"), List.copyOf(w.primaries()));
+    private static SingleCluster withoutReplicas() {
+        SingleCluster k = new SingleCluster(Topology.of(3, 0, 0));
+        k.world.pods.template("v1");
+        k.scaledDown.add("cache-2");
+        return k;
     }
 
     @Test
-    void the_maintenance_of_a_missing_pod_waits_while_its_stateful_set_wants_it() {
-        assertEquals(Optional.empty(), w.insist("cache-0"));
-        world.pods.delete("cache-0");
-        w.seconds(600);
-        world.pods.recreate("cache-0");
-        w.untilRestored();
-        assertTrue(w.primaries().contains("cache-0"));
-    }
+    void a_primary_hands_over_first_and_its_maintenance_ends_with_the_pod() {
+        SingleCluster k = SingleCluster.ofThreeWorkers();
+        k.world.pods.template("v1");
+        k.world.cluster.personFailsOver("cache-5");
+        k.seconds(10);
+        k.scaledDown.add("cache-5");
 
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void the_maintenance_of_a_pod_whose_stateful_set_was_deleted_ends(boolean drain) {
-        if (drain) {
-            world.pods.cordon("worker-0");
-        }
-        assertEquals(Optional.empty(), w.insist("cache-0"));
-        w.deleteStatefulSet(true);
-        world.pods.known().forEach(world.pods::delete);
-        w.untilRestored();
-        assertEquals(List.of(), world.kubernetes.snapshotNames());
+        assertEquals(Optional.empty(), k.insist("cache-5", REMOVAL));
+        assertEquals(Set.of("cache-0", "cache-1", "cache-2"), k.primaries());
+        k.world.pods.delete("cache-5");
+
+        k.untilRestored();
+        assertEquals(0, k.world.cluster.keysWithLostWrites());
     }
 
     @Test
-    void a_stateful_set_that_is_created_again_at_once_gets_its_roles_back() {
-        assertEquals(Optional.empty(), w.insist("cache-0"));
-        w.deleteStatefulSet(true);
-        world.pods.delete("cache-0");
-        w.seconds(15);
-        w.deleteStatefulSet(false);
-        world.pods.recreate("cache-0");
-        w.untilRestored();
-        assertTrue(w.primaries().contains("cache-0"));
+    void a_replica_passes_at_its_first_request() {
+        SingleCluster k = SingleCluster.ofThreeWorkers();
+        k.scaledDown.add("cache-5");
+
+        assertEquals(Optional.empty(), k.ask("cache-5", REMOVAL, false));
+        assertEquals(List.of(), k.world.kubernetes.names());
+    }
+
+    @Test
+    void the_last_copy_without_a_volume_is_held_with_the_command_that_moves_its_slots() {
+        SingleCluster k = withoutReplicas();
+        k.world.pods.withoutVolume("cache-2");
+
+        String refusal = k.insist("cache-2", REMOVAL).orElseThrow();
+
+        assertTrue(refusal.contains("--cluster-weight " + k.world.cluster.id("cache-2").value() + "=0"), refusal);
+        assertFalse(k.namespace.cluster("cache").slotsMoved());
+
+        k.world.cluster.personReshards("cache-2", "cache-0", k.world.cluster.slots("cache-2"));
+        assertEquals(Optional.empty(), k.insist("cache-2", REMOVAL));
+    }
+
+    @Test
+    void the_label_of_a_person_gives_the_last_copy_up() {
+        SingleCluster k = withoutReplicas();
+        k.world.pods.withoutVolume("cache-2");
+        assertTrue(k.ask("cache-2", REMOVAL, false).isPresent());
+
+        k.world.pods.label("cache-2", true);
+
+        assertEquals(Optional.empty(), k.ask("cache-2", REMOVAL, false));
+    }
+
+    @Test
+    void the_last_copy_passes_if_its_claim_stays_and_is_held_if_the_claim_is_deleted() {
+        SingleCluster k = withoutReplicas();
+        assertEquals(Optional.empty(), k.ask("cache-2", REMOVAL, false));
+
+        k.namespace.scaleDown = new ScaleDown(false, true);
+
+        assertTrue(k.ask("cache-2", REMOVAL, false).isPresent());
+    }
+
+    @Test
+    void scaling_to_zero_always_passes() {
+        SingleCluster k = withoutReplicas();
+        k.world.pods.withoutVolume("cache-2");
+        k.namespace.scaleDown = new ScaleDown(true, true);
+
+        assertEquals(Optional.empty(), k.ask("cache-2", REMOVAL, false));
     }
 }

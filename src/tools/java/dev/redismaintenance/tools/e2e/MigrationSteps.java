@@ -107,7 +107,7 @@ final class MigrationSteps {
         run.finish();
     }
 
-    /** A deletion passes the webhook, as the end of the worker would. */
+    /** The pods have no slots left, so their deletions pass at once, as at the end of the worker. */
     private void loseAfterNotice(String worker) {
         List<String> pods = cluster.servers().on(worker).stream()
                 .map(pod -> pod.getMetadata().getName())

@@ -1,5 +1,6 @@
 package dev.redismaintenance.tools.e2e;
 
+import java.util.List;
 import dev.redismaintenance.ground.Placement;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.IOException;
@@ -51,6 +52,7 @@ final class StopScenario {
         prepare();
         ServerPods servers = cluster.servers();
         Placement before = servers.settled();
+        List<String> places = places();
         TrafficPod traffic = TrafficPod.start(options, RollingCluster.client(servers, operator.workers()), MEGABYTES);
         traffic.awaitWrites(250);
         try (ClusterWatch watch = new ClusterWatch(client, servers)) {
@@ -66,9 +68,17 @@ final class StopScenario {
             told.errors().forEach(error -> Cli.say("#   %s", error));
             traffic.delete();
             long lostKeys = LiveTraffic.keys(MEGABYTES) - cluster.loadedKeys();
-            usable = restored;
+            // the scheduler may have put both copies of a shard on one worker
+            usable = restored && places().equals(places);
             return new StopResult.Run(outcome, Optional.of(new StopResult.Effect(told, lostKeys, restored)));
         }
+    }
+
+    private List<String> places() {
+        return cluster.servers().pods().stream()
+                .map(pod -> pod.getMetadata().getName() + " on " + pod.getSpec().getNodeName())
+                .sorted()
+                .toList();
     }
 
     private void prepare() {

@@ -25,6 +25,11 @@ final class Events {
         some(run, dice.part(), granted, List.of(0, 0, 1, 1, 2), own -> new OwnerChanges(run, own).any());
     }
 
+    /** These are drawn last, so that the other events of a seed are the same with and without them. */
+    static void drawDeletions(Run run, Dice dice, Activity granted) {
+        some(run, dice.part(), granted, List.of(0, 1, 1, 1, 2), own -> new Deletions(run, own).any());
+    }
+
     private static void some(
             Run run, Dice dice, Activity granted, List<Integer> counts, Function<Dice, Activity> event) {
         for (int left = dice.any(counts); left > 0; left--) {

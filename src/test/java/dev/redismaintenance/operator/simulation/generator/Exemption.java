@@ -7,6 +7,10 @@ public enum Exemption {
     /** An update replaces a crashed pod with the last copy of a shard, and the pod has a claim. The update may be the repair. */
     UPDATE_OF_CRASHED_POD_WITH_CLAIM(Rule.NEEDED_POD_STAYS),
 
+    /** The call has failed, or an operator pod was down, frozen or without the Lease in the last 15 seconds. */
+    DELETION_WITHOUT_OPERATOR(Rule.DELETION_GETS_HANDOVER),
+    /** A server has a fault, or a fault or the owner has changed the cluster in the last 15 seconds. */
+    DELETION_BESIDE_FAULT(Rule.DELETION_GETS_HANDOVER),
     /** Another pod of the cluster is terminating, pending, or on a released worker, and the held pod has a copy of a shard. */
     ANOTHER_POD_IS_AWAY(Rule.SAFE_POD_GOES),
     /** An update is held while an updated pod of the cluster is down or has no copy. The update may be the cause. */

@@ -31,9 +31,12 @@ public final class GeneratedCase {
     private static final Duration LONGEST_END = Duration.ofMinutes(30);
 
     private static final int REST = 20;
+    /** Lower seeds have no deletions, so that the seeds that have found a fault keep their cases. */
+    private static final long FIRST_SEED_WITH_DELETIONS = 2_000_000;
 
     private final Run run;
     private final Dice events;
+    private final boolean withDeletions;
     private final Refusals refusals;
     private final Administrator administrator;
     private final VerdictIsTrue verdicts;
@@ -48,6 +51,7 @@ public final class GeneratedCase {
         Dice dice = new Dice(seed);
         run = Layout.draw(dice.part());
         events = dice.part();
+        withDeletions = seed >= FIRST_SEED_WITH_DELETIONS;
         run.withOperator = withOperator;
         refusals = new Refusals(run);
         administrator = new Administrator(run, refusals);
@@ -120,6 +124,9 @@ public final class GeneratedCase {
         }
         run.beginEvents();
         Events.draw(run, events, granted);
+        if (withDeletions) {
+            Events.drawDeletions(run, events, granted);
+        }
         progressAt = run.story.now();
         boolean finished = finishEvents();
         if (isDestroyed()) {

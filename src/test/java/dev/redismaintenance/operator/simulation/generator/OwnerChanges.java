@@ -1,5 +1,6 @@
 package dev.redismaintenance.operator.simulation.generator;
 
+import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.memory.InMemoryCluster;
 import dev.redismaintenance.operator.simulation.world.Activity;
 import dev.redismaintenance.operator.simulation.world.Owner;
@@ -139,6 +140,48 @@ final class OwnerChanges {
             highestSet().scaleDown();
             cluster.applyBudgets();
         }));
+    }
+
+    /** The owner scales a member away without {@code del-node}, whatever its role is by now. A held scale-down is taken back. */
+    Activity scaleDownMember() {
+        Supplier<String> highest = () -> cluster.pods().get(cluster.pods().size() - 1);
+        BooleanSupplier possible = () -> run.namespace.scaledDown.isEmpty()
+                && cluster.shardOf.getOrDefault(highest.get(), TrueCluster.SPARE) != TrueCluster.SPARE
+                && cluster.members(cluster.shardOf.get(highest.get())).size() > 1;
+        return whenSound(possible, Activity.once(() -> run.start(remove(highestSet().lowerReplicas()))));
+    }
+
+    private Activity remove(String pod) {
+        Activity patience = run.pause(PATIENCE);
+        return run.begin("scale-down of " + pod).then(() -> {
+            if (highestSet().mayRemove(pod)) {
+                removed(pod);
+                return true;
+            }
+            if (!patience.act()) {
+                return false;
+            }
+            tell("the scale-down is taken back");
+            highestSet().raiseReplicas(pod);
+            return true;
+        });
+    }
+
+    private void removed(String pod) {
+        boolean last = servers.up(pod) && cluster.ownsSlots(pod) && !run.namespace.pods.isTerminating(pod) && run.withOperator;
+        if (last && (cluster.volumes == Volumes.NONE || !cluster.otherCopies(pod).isEmpty())) {
+            run.findings.violated(Rule.NEEDED_POD_STAYS, "the scale-down removes the primary " + pod);
+        }
+        tell(pod + " is scaled away");
+        NodeId id = servers.id(pod);
+        cluster.shardOf.remove(pod);
+        cluster.lostFiles.add(pod);
+        cluster.watched.disturb();
+        run.namespace.pods.scheduler().removeForGood(pod);
+        cluster.applyBudgets();
+        run.start(run.pause(PATIENCE / 2).then(Activity.once(() -> cluster.pods().stream()
+                .filter(servers::up)
+                .forEach(other -> servers.personForgets(other, id)))));
     }
 
     private void replicate(String pod) {

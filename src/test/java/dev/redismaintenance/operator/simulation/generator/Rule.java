@@ -6,6 +6,8 @@ public enum Rule {
     INVARIANTS,
     /** A pod stops only when its shard can do without it, also while the operator is down. */
     NEEDED_POD_STAYS,
+    /** A deletion or a resize is never refused. A primary hands over first if a replica can take over, and otherwise gets a warning. */
+    DELETION_GETS_HANDOVER,
     /** A pod that is safe to stop goes. */
     SAFE_POD_GOES,
     /** A hold that only a person can end names what ends it. */

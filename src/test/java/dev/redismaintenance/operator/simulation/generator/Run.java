@@ -132,7 +132,7 @@ final class Run {
         return pausesUntil;
     }
 
-    /** Stops a pod without asking the webhook, like {@code kubectl delete pod}. */
+    /** Stops a pod without asking the webhook, like {@code kubectl delete pod --force}. */
     void delete(String pod) {
         if (namespace.pods.exists(pod) && !namespace.pods.isTerminating(pod)) {
             story.tell(pod + " is deleted");

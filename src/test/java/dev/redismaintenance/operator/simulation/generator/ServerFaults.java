@@ -37,7 +37,7 @@ record ServerFaults(Run run, Dice dice) {
                         "cannot reach its primary",
                         () -> servers.cutLink(pod, true),
                         () -> servers.cutLink(pod, false));
-            case 5 -> begin("kubectl delete pod " + pod).then(Activity.once(() -> run.delete(pod)));
+            case 5 -> begin("kubectl delete pod --force " + pod).then(Activity.once(() -> run.delete(pod)));
             default -> workerFails(dice.any(run.workers));
         };
     }

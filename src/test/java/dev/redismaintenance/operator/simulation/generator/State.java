@@ -3,6 +3,7 @@ package dev.redismaintenance.operator.simulation.generator;
 /** What a case can reach. The oracles would also pass if no case did. */
 public enum State {
     HANDOVER,
+    HANDOVER_BEFORE_DELETION,
     MIGRATION,
     BORROWED_NODE,
     /** A pod has started without its files, and has a copy of its shard again. */

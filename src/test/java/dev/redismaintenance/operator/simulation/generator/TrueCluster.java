@@ -81,7 +81,7 @@ final class TrueCluster {
     /** Returns the pods that the StatefulSets have now, members or not. */
     List<String> pods() {
         return watched.pods().stream()
-                .filter(pod -> !namespace.scaledDown.contains(pod))
+                .filter(pod -> !namespace.scaledDown.contains(pod) || namespace.pods.exists(pod))
                 .toList();
     }
 

@@ -156,8 +156,11 @@ public final class OperatorPods {
     }
 
     private Optional<Optional<String>> call(Disruption request) {
-        return down || callFails.getAsBoolean()
-                ? Optional.empty()
-                : get(calls++ % replicas).call(request);
+        return receiver().flatMap(process -> process.call(request));
+    }
+
+    /** Returns the process that gets the next call, or empty if the call fails on its way. */
+    Optional<OperatorProcess> receiver() {
+        return down || callFails.getAsBoolean() ? Optional.empty() : Optional.of(get(calls++ % replicas));
     }
 }

@@ -1,5 +1,10 @@
 package dev.redismaintenance.operator.simulation.world;
 
+import java.util.concurrent.CompletableFuture;
+import dev.redismaintenance.operator.drains.DisruptionRouter;
+import dev.redismaintenance.operator.drains.DisruptionPolicy;
+import dev.redismaintenance.operator.drains.DeletionCheck;
+import dev.redismaintenance.operator.drains.AdmissionResponse;
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.kubernetes.FreshOptIns;
@@ -38,7 +43,8 @@ public final class OperatorProcess {
     private final LaggingCache cache;
     private final MaintenanceLoop loop;
     private final AutomaticDrains drains;
-    private final PodProtection protection;
+    private final DeletionCheck deletions;
+    private final DisruptionPolicy policy;
     private final FailClosedSource failClosed;
     private Map<DrainLoop.Place, Duration> waiting = Map.of();
     private boolean frozen;
@@ -59,15 +65,40 @@ public final class OperatorProcess {
         drains = new AutomaticDrains(
                 cache, new DrainLoop(api, loop.memory(), settings, clock), loop.memory(), now -> waiting = now);
         failClosed = new FailClosedSource(FailClosed.Held, cache, api, new AllOptedIn(namespace));
-        protection = new PodProtection(
+        LeaveRequestRecorder requests = new LeaveRequestRecorder(
+                api, worker -> Machine.leaving(namespace.workers()).contains(worker), Runnable::run, clock);
+        deletions = new DeletionCheck(cache, api, loop.shards(), requests, clock);
+        policy = new DisruptionRouter(
                 cache,
-                api,
-                loop.memory(),
-                new LeaveRequestRecorder(
-                        api, worker -> Machine.leaving(namespace.workers()).contains(worker), Runnable::run, clock),
-                loop.releases()::objection,
-                new AdmissionChecks(Runnable::run, clock),
-                clock);
+                new PodProtection(
+                        cache, api, loop.memory(), requests, loop.releases()::objection, new AdmissionChecks(Runnable::run, clock), clock),
+                (request, patience) -> CompletableFuture.completedFuture(answerAtOnce(request)));
+    }
+
+    /** The call for a scale-down is too short for a second look. */
+    private AdmissionResponse answerAtOnce(Disruption request) {
+        return lookNow(request, true) instanceof DeletionCheck.Result.Decided decided ? decided.response() : AdmissionResponse.allowed();
+    }
+
+    private DeletionCheck.Result lookNow(Disruption request, boolean last) {
+        if (!deletions.concerns(request)) {
+            return new DeletionCheck.Result.Decided(AdmissionResponse.allowed());
+        }
+        try {
+            DeletionCheck.Result found = deletions.look(request, namespace.world.clock().instant().plus(PATIENCE));
+            return last && found instanceof DeletionCheck.Result.Pending
+                    ? new DeletionCheck.Result.Decided(deletions.undecided(request, "its failover is not complete yet"))
+                    : found;
+        } catch (KubernetesException e) {
+            return new DeletionCheck.Result.Decided(deletions.undecided(request, e.getMessage()));
+        }
+    }
+
+    /** Looks once at a request that the webhook delays, and returns empty unless the process runs. */
+    Optional<DeletionCheck.Result> look(Disruption request, boolean last) {
+        List<DeletionCheck.Result> found = new ArrayList<>();
+        whileRunning(() -> found.add(lookNow(request, last)));
+        return found.stream().filter(result -> runs()).findFirst();
     }
 
     private void afterGroup(InMemoryCluster servers) {
@@ -106,7 +137,7 @@ public final class OperatorProcess {
     Optional<Optional<String>> call(Disruption request) {
         List<Optional<String>> answers = new ArrayList<>();
         whileRunning(
-                () -> answers.add(protection.answer(request, PATIENCE).join().refusal()));
+                () -> answers.add(policy.answer(request, PATIENCE).join().refusal()));
         return answers.stream().filter(answer -> runs()).findFirst();
     }
 

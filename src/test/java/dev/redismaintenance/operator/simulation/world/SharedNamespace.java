@@ -258,9 +258,17 @@ public final class SharedNamespace {
                 new Disruption(InMemoryKubernetes.NAMESPACE, pod, Optional.empty(), kind, dryRun, drainable);
         Optional<String> refusal = operators.refusal(request);
         if (!dryRun) {
-            answers.accept(request, refusal);
+            answered(request, refusal);
         }
         return refusal;
+    }
+
+    void answered(Disruption request, Optional<String> refusal) {
+        answers.accept(request, refusal);
+    }
+
+    boolean hasOperator() {
+        return !control;
     }
 
     boolean admits(String pod, Disruption.Kind kind) {
@@ -285,7 +293,7 @@ public final class SharedNamespace {
         return true;
     }
 
-    /** Stops the pod without asking the webhook, like {@code kubectl delete pod}. */
+    /** Stops the pod without asking the webhook, like {@code kubectl delete pod --force}. */
     public void delete(String pod) {
         boolean up = clusterOf(pod).servers.up(pod);
         if (up && checksClusters()) {

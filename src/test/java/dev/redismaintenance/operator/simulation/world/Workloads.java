@@ -140,12 +140,30 @@ public final class Workloads {
             return pod;
         }
 
-        /** Removes the pod with the highest ordinal, which must run. The webhook lets a scale-down pass. */
+        /** Removes the pod with the highest ordinal, which must run and own nothing. */
         public void scaleDown() {
+            namespace.pods.delete(lowerReplicas());
+        }
+
+        /** Lowers {@code replicas} by one, and returns the pod that is to go. */
+        public String lowerReplicas() {
             String pod = cluster + "-" + (rules.first() + rules.replicas() - 1);
             resize(-1);
             namespace.scaledDown.add(pod);
-            namespace.pods.delete(pod);
+            return pod;
+        }
+
+        /** Asks once as the controller does for a pod beyond {@code replicas}, and returns whether the pod may be removed. */
+        public boolean mayRemove(String pod) {
+            return !namespace.pods.exists(pod)
+                    || namespace.pods.isTerminating(pod)
+                    || namespace.admits(pod, Disruption.Kind.CONTROLLER_DELETION);
+        }
+
+        /** Takes back a scale-down whose pod still exists. */
+        public void raiseReplicas(String pod) {
+            resize(1);
+            namespace.scaledDown.remove(pod);
         }
 
         private void resize(int by) {
@@ -247,6 +265,16 @@ public final class Workloads {
             run(pod);
         }
         return crashed;
+    }
+
+    /** The kubelet restarts the running server in its pod, as after a resize. */
+    public void restart(String name) {
+        PodFacts pod = namespace.pods.find(name).orElseThrow();
+        namespace.clusterOf(name).fail(name);
+        namespace.clusterOf(name).servers.restart(name);
+        startedUids.remove(pod.uid());
+        startsByUid.remove(pod.uid());
+        run(pod);
     }
 
     public boolean crashes(String pod) {

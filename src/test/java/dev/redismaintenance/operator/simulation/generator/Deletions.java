@@ -1,0 +1,98 @@
+package dev.redismaintenance.operator.simulation.generator;
+
+import dev.redismaintenance.operator.drains.Disruption;
+import dev.redismaintenance.operator.simulation.world.Activity;
+import dev.redismaintenance.operator.simulation.world.DelayedCall;
+import dev.redismaintenance.operator.simulation.world.SharedNamespace;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/** Draws a deletion or a resize, which the webhook only delays. It checks {@link Rule#DELETION_GETS_HANDOVER}. */
+final class Deletions {
+    /** A fault or a stop has been noticed by all servers and by the operator's caches after this time. */
+    private static final int CALM = 15;
+
+    private final Run run;
+    private final Dice dice;
+    private final SharedNamespace namespace;
+
+    Deletions(Run run, Dice dice) {
+        this.run = run;
+        this.dice = dice;
+        namespace = run.namespace;
+    }
+
+    Activity any() {
+        TrueCluster cluster = dice.any(run.withShards());
+        List<String> shard = dice.any(cluster.watched.topology.shards());
+        String pod = dice.oneIn(4) ? dice.any(shard) : shard.get(0);
+        String worker = dice.any(run.workers);
+        return switch (dice.between(0, 9)) {
+            case 0, 1, 2, 3 -> delete(pod);
+            case 4, 5 -> call("resize of ", pod, Disruption.Kind.RESIZE, call -> restart(pod));
+            case 6 -> run.begin("a taint deletes the pods of " + worker)
+                    .then(Activity.once(() -> namespace.on(worker).forEach(one -> run.start(delete(one)))));
+            default -> new OwnerChanges(run, dice).scaleDownMember();
+        };
+    }
+
+    private Activity delete(String pod) {
+        return call("deletion of ", pod, Disruption.Kind.DELETION, call -> {
+            if (call.hasHandedOver()) {
+                namespace.pods.scheduler().evict(pod);
+            } else {
+                run.delete(pod);
+            }
+        });
+    }
+
+    private void restart(String pod) {
+        TrueCluster cluster = run.clusterOf(pod);
+        if (cluster.servers.up(pod) && !cluster.faulty.contains(pod)) {
+            run.story.tell(pod + " restarts");
+            cluster.changes();
+            run.workloads.restart(pod);
+        }
+    }
+
+    private Activity call(String what, String pod, Disruption.Kind kind, Consumer<DelayedCall> stop) {
+        DelayedCall call = new DelayedCall(namespace, pod, kind);
+        BooleanSupplier runs = () -> namespace.pods.exists(pod) && !namespace.pods.isTerminating(pod);
+        Activity end = Activity.once(() -> {
+            check(pod, call);
+            stop.accept(call);
+        });
+        return Activity.onlyIf(runs, run.begin(what + pod).then(call).then(Activity.onlyIf(runs, end)));
+    }
+
+    private void check(String pod, DelayedCall call) {
+        TrueCluster cluster = run.clusterOf(pod);
+        call.warning().ifPresent(run.story::tell);
+        run.findings.reach(State.HANDOVER_BEFORE_DELETION, call.hasHandedOver());
+        if (call.response().refusal().isPresent()) {
+            violated("the stop of " + pod + " is refused");
+        }
+        if (!run.withOperator || !cluster.servers.up(pod) || !cluster.ownsSlots(pod)) {
+            return;
+        }
+        if (!call.hasFailed() && call.warning().isEmpty()) {
+            violated("the primary " + pod + " stops without a warning");
+        }
+        boolean possible = cluster.hasMajority() && cluster.otherCopies(pod).stream().anyMatch(copy -> staysWithCopy(cluster, copy));
+        if (possible
+                && !run.findings.exempts(Exemption.DELETION_WITHOUT_OPERATOR, call.hasFailed() || run.operatorWasHinderedWithin(CALM))
+                && !run.findings.exempts(Exemption.DELETION_BESIDE_FAULT, !cluster.faulty.isEmpty() || cluster.changedWithin(CALM))) {
+            violated("the primary " + pod + " stops beside " + cluster.otherCopies(pod));
+        }
+    }
+
+    /** A released pod may stop at any moment. */
+    private boolean staysWithCopy(TrueCluster cluster, String pod) {
+        return !cluster.isBroken(pod) && !namespace.isDrainable(pod) && !namespace.scaledDown.contains(pod);
+    }
+
+    private void violated(String how) {
+        run.findings.violated(Rule.DELETION_GETS_HANDOVER, how);
+    }
+}
