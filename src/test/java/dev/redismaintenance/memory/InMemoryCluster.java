@@ -609,6 +609,12 @@ public final class InMemoryCluster implements Servers {
         return replicas.migrated().contains(pod);
     }
 
+    /** Returns whether the pod runs Redis, and its shard has had an election within these seconds. Redis then allows no other one. */
+    public synchronized boolean pausesElections(String pod, int seconds) {
+        MemoryNode node = bus.named(pod);
+        return node.flavour.server().equals("redis") && bus.now() - node.electedAt <= seconds;
+    }
+
     public synchronized boolean failoverRunning() {
         return elections.running();
     }

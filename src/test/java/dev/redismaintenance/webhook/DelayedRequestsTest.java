@@ -34,12 +34,14 @@ class DelayedRequestsTest {
                     return CompletableFuture.completedFuture(AdmissionResponse.warning("no handover"));
                 },
                 "home");
-        Answer answer = reviewer.answer(review.getBytes(StandardCharsets.UTF_8), Duration.ofSeconds(9)).join();
+        Answer answer = reviewer.answer(review.getBytes(StandardCharsets.UTF_8), Duration.ofSeconds(9))
+                .join();
         return new JsonObject(answer.json()).getJsonObject("response");
     }
 
     private static String deletion(String user, int grace, int usualGrace) {
-        return Reviews.deletion("cache", "cache-0", user, "{\"spec\":{\"terminationGracePeriodSeconds\":" + usualGrace + "}}")
+        return Reviews.deletion(
+                        "cache", "cache-0", user, "{\"spec\":{\"terminationGracePeriodSeconds\":" + usualGrace + "}}")
                 .replace("\"dryRun\":false", "\"options\":{\"gracePeriodSeconds\":" + grace + "}");
     }
 
@@ -64,7 +66,8 @@ class DelayedRequestsTest {
         "system:serviceaccount:kube-system:namespace-controller, 30, 30, 0",
         "system:serviceaccount:kube-system:generic-garbage-collector, 30, 30, 0"
     })
-    void a_forced_deletion_and_those_of_kubelets_and_collectors_do_not_reach_the_policy(String user, int grace, int usual, int calls) {
+    void a_forced_deletion_and_those_of_kubelets_and_collectors_do_not_reach_the_policy(
+            String user, int grace, int usual, int calls) {
         assertTrue(answer(deletion(user, grace, usual)).getBoolean("allowed"));
         assertEquals(calls, asked.size());
     }

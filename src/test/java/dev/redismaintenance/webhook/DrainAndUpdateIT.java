@@ -90,7 +90,8 @@ class DrainAndUpdateIT {
 
     @Core
     @Test
-    void the_deletion_of_a_primary_passes_in_one_call_after_a_failover_and_loses_no_write(@TempDir Path directory) throws Exception {
+    void the_deletion_of_a_primary_passes_in_one_call_after_a_failover_and_loses_no_write(@TempDir Path directory)
+            throws Exception {
         try (Ground ground = new Ground();
                 RedisCluster cluster = annotatedCluster(ground);
                 InstalledWebhook installed = new InstalledWebhook(ground.api, ground.namespace);

@@ -209,7 +209,11 @@ public final class InstalledWebhook implements AutoCloseable {
             return operator.raw(
                     "/api/v1/namespaces/" + namespace + "/pods/" + pod + "/eviction?dryRun=All",
                     "POST",
-                    new EvictionBuilder().withNewMetadata().withName(pod).endMetadata().build());
+                    new EvictionBuilder()
+                            .withNewMetadata()
+                            .withName(pod)
+                            .endMetadata()
+                            .build());
         } catch (KubernetesClientException e) {
             return e.getMessage();
         }

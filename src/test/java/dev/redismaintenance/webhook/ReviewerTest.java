@@ -1,11 +1,11 @@
 package dev.redismaintenance.webhook;
 
-import dev.redismaintenance.operator.drains.AdmissionResponse;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.redismaintenance.metrics.Outcome;
+import dev.redismaintenance.operator.drains.AdmissionResponse;
 import dev.redismaintenance.operator.drains.Disruption;
 import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;
@@ -49,8 +49,12 @@ class ReviewerTest {
 
     @Test
     void only_a_refusal_whose_release_is_near_asks_for_a_retry() {
-        assertTrue(Answer.review("1", new AdmissionResponse.Refused(CAUSE, true)).json().contains("\"retryAfterSeconds\":1"));
-        assertFalse(Answer.review("1", new AdmissionResponse.Refused(CAUSE, false)).json().contains("retryAfterSeconds"));
+        assertTrue(Answer.review("1", new AdmissionResponse.Refused(CAUSE, true))
+                .json()
+                .contains("\"retryAfterSeconds\":1"));
+        assertFalse(Answer.review("1", new AdmissionResponse.Refused(CAUSE, false))
+                .json()
+                .contains("retryAfterSeconds"));
     }
 
     @Test
@@ -59,7 +63,9 @@ class ReviewerTest {
         answer(dryRun.replace("kubernetes-admin", "system:serviceaccount:home:operator"));
         answer(dryRun.replace("kubernetes-admin", "system:serviceaccount:shop:operator"));
 
-        assertEquals(List.of(Disruption.Kind.PROBE, Disruption.Kind.EVICTION), asked.stream().map(Disruption::kind).toList());
+        assertEquals(
+                List.of(Disruption.Kind.PROBE, Disruption.Kind.EVICTION),
+                asked.stream().map(Disruption::kind).toList());
     }
 
     @Test

@@ -26,7 +26,13 @@ public final class Reviews {
 
     /** Both pods are JSON. */
     public static String resize(String namespace, String pod, String before, String after) {
-        return review(namespace, pod, "kubernetes-admin", "\"operation\":\"UPDATE\",\"subResource\":\"resize\"", after, before);
+        return review(
+                namespace,
+                pod,
+                "kubernetes-admin",
+                "\"operation\":\"UPDATE\",\"subResource\":\"resize\"",
+                after,
+                before);
     }
 
     private static String review(

@@ -1,7 +1,5 @@
 package dev.redismaintenance.webhook;
 
-import io.fabric8.kubernetes.api.model.PodBuilder;
-import io.fabric8.kubernetes.api.model.Pod;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -18,6 +16,8 @@ import dev.redismaintenance.operator.support.LogTape;
 import dev.redismaintenance.operator.support.LonePod;
 import dev.redismaintenance.server.Certificates;
 import dev.redismaintenance.webhook.WebhookSettings.Timing;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.admissionregistration.v1.ValidatingWebhookConfiguration;
@@ -181,7 +181,9 @@ class WebhookIT {
         assertEquals(List.of(), asked);
 
         pods.withName("cache-2").delete();
-        assertEquals(List.of("cache-2 DELETION"), asked.stream().map(one -> one.pod() + " " + one.kind()).toList());
+        assertEquals(
+                List.of("cache-2 DELETION"),
+                asked.stream().map(one -> one.pod() + " " + one.kind()).toList());
 
         installed.stop(webhook);
         pods.withName("cache-3").delete();
@@ -190,9 +192,19 @@ class WebhookIT {
 
     /** The API server gives a pod its grace period only if the pod has a worker. */
     private void running(String name, String image) {
-        Pod pod = ground.client.resource(new PodBuilder()
-                        .withNewMetadata().withNamespace(ground.namespace).withName(name).endMetadata()
-                        .withNewSpec().withNodeName("worker-0").addNewContainer().withName("main").withImage(image).endContainer().endSpec()
+        Pod pod = ground.client
+                .resource(new PodBuilder()
+                        .withNewMetadata()
+                        .withNamespace(ground.namespace)
+                        .withName(name)
+                        .endMetadata()
+                        .withNewSpec()
+                        .withNodeName("worker-0")
+                        .addNewContainer()
+                        .withName("main")
+                        .withImage(image)
+                        .endContainer()
+                        .endSpec()
                         .build())
                 .create();
         pod.getStatus().setPhase("Running");

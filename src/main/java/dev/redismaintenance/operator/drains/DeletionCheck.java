@@ -129,6 +129,15 @@ public record DeletionCheck(
         }
         Optional<ScaleDown> scaleDown = pods.scaleDown(request.namespace(), request.pod())
                 .filter(any -> request.kind() == Disruption.Kind.CONTROLLER_DELETION);
+        Optional<Member> released = planner.releasedReplica()
+                .filter(any -> scaleDown.filter(how -> !how.toZero()).isPresent());
+        if (released.isPresent()) {
+            return new Result.Decided(refusal(
+                    request,
+                    "its replica " + released.get().name()
+                            + " is released for another maintenance. Wait, or see kubectl get rnm -n "
+                            + request.namespace()));
+        }
         Optional<ScaleDownLoss> loss = scaleDown.flatMap(how -> ScaleDownLoss.of(s, how));
         if (loss.isPresent()) {
             return new Result.Decided(answer(request, s.pod().orElseThrow(), loss.get()));

@@ -90,7 +90,11 @@ record DrainableLabeler(Kubernetes kubernetes) {
     }
 
     private static PodRelease release(Reconciliation r, PodPlan plan) {
+        // a pod without a resource of its own waits as long as its worker, whose reason may be that of another pod
+        var phases = r.memory().phases();
         return new PodRelease(
-                plan.asked(), r.memory().phases().waitedFor(plan.decision().reason(), r.now()), r.now());
+                plan.asked(),
+                plan.asked().isSaved() ? phases.waitedFor(plan.decision().reason(), r.now()) : phases.waited(r.now()),
+                r.now());
     }
 }

@@ -74,7 +74,9 @@ record AutomaticSurvey(Kubernetes kubernetes, MaintenanceRequest self, MemberSea
                 m -> replicas.contains(m.id())
                         && (absent.get(m.id()).compareTo(patience) >= 0 || (!successors.isEmpty() && isLost(m)))
                         && !excused.contains(m.id()));
-        Set<NodeId> failed = self.requestedBy().isPresent() ? failedShards(view, absent) : Set.of();
+        Set<NodeId> failed = self.requestedBy().isPresent()
+                ? failedShards(view, absent, self.deletion().isPresent())
+                : Set.of();
         AutomaticRequest request = new AutomaticRequest(
                 self.requestedBy(),
                 replicas.stream().filter(id -> !overdue.contains(id)).collect(Collectors.toSet()),
@@ -243,10 +245,12 @@ record AutomaticSurvey(Kubernetes kubernetes, MaintenanceRequest self, MemberSea
                         .isPresent();
     }
 
-    private static Set<NodeId> failedShards(ClusterView view, Map<NodeId, Duration> absent) {
-        Set<NodeId> failed = ids(
-                view,
-                m -> m.voter() && absent.getOrDefault(m.id(), Duration.ZERO).compareTo(ELECTION_TIME) >= 0);
+    /** @param urgent a deletion cannot wait for an election, so a shard counts at once if no replica could be elected */
+    private static Set<NodeId> failedShards(ClusterView view, Map<NodeId, Duration> absent, boolean urgent) {
+        Predicate<Member> overdue =
+                m -> absent.getOrDefault(m.id(), Duration.ZERO).compareTo(ELECTION_TIME) >= 0;
+        Predicate<Member> down = m -> m.failing() && view.shardOf(m.id()).noneMatch(Member::reachable);
+        Set<NodeId> failed = ids(view, m -> m.voter() && (overdue.test(m) || (urgent && down.test(m))));
         List<Member> others =
                 view.voters().filter(m -> !failed.contains(m.id())).toList();
         boolean othersWork =

@@ -66,6 +66,17 @@ public final class DeletionPlanner {
                 .filter(Member::inSync);
     }
 
+    /** Returns a replica that could take over, had another maintenance not released its pod. */
+    public Optional<Member> releasedReplica() {
+        return s.target().filter(Member::voter).stream()
+                .flatMap(primary -> s.view().replicasOf(primary.id()).stream())
+                .filter(replica -> replica.inSync() && !deletion.removed().contains(replica.id()))
+                .filter(replica -> replica.pod()
+                        .filter(pod -> pod.leave().drainable() && !pod.terminating())
+                        .isPresent())
+                .findFirst();
+    }
+
     /** Returns the decision if the maintenance cannot begin or go on. */
     Optional<Decision> obstacle(String pod) {
         if (deletion.phase() != Phase.WAITING) {

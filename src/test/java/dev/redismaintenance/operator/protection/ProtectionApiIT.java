@@ -411,12 +411,17 @@ class ProtectionApiIT {
     }
 
     @Test
-    void an_update_that_arrives_with_the_removal_of_the_annotation_is_protected_until_it_is_complete() throws KubernetesException {
+    void an_update_that_arrives_with_the_removal_of_the_annotation_is_protected_until_it_is_complete()
+            throws KubernetesException {
         createProtectedPod();
         report();
         reportUpdated(1, 1);
 
-        admin.apps().statefulSets().inNamespace(namespace).withName("cache").patch(PatchContext.of(PatchType.JSON_MERGE), """
+        admin.apps()
+                .statefulSets()
+                .inNamespace(namespace)
+                .withName("cache")
+                .patch(PatchContext.of(PatchType.JSON_MERGE), """
                 {"metadata": {"annotations": null}, "spec": {"template": {"metadata": {"annotations": {"new": "yes"}}}}}""");
         reportUpdated(2, 0);
         await().atMost(PATIENCE).during(Duration.ofSeconds(1)).until(() -> isProtected(informers));
@@ -427,9 +432,13 @@ class ProtectionApiIT {
 
     /** No controller runs, so the test writes the status of the StatefulSet. */
     private void reportUpdated(int generation, int pods) {
-        admin.apps().statefulSets().inNamespace(namespace).withName("cache").subresource("status").patch(PatchContext.of(PatchType.JSON_MERGE), """
-                {"status": {"observedGeneration": %d, "replicas": 1, "updatedReplicas": %d, "updateRevision": "v%1$d"}}"""
-                .formatted(generation, pods));
+        admin.apps()
+                .statefulSets()
+                .inNamespace(namespace)
+                .withName("cache")
+                .subresource("status")
+                .patch(PatchContext.of(PatchType.JSON_MERGE), """
+                {"status": {"observedGeneration": %d, "replicas": 1, "updatedReplicas": %d, "updateRevision": "v%1$d"}}""".formatted(generation, pods));
     }
 
     @Test

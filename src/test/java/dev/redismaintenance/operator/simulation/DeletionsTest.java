@@ -37,7 +37,8 @@ class DeletionsTest {
     }
 
     private void awaitRestore() {
-        namespace.within(120, "the maintenance ends", () -> namespace.kubernetes.names().isEmpty());
+        namespace.within(
+                120, "the maintenance ends", () -> namespace.kubernetes.names().isEmpty());
         assertTrue(cluster.ownsSlots("cache-0"));
         assertTrue(cluster.servers.inSync("cache-3"));
         assertEquals(0, cluster.servers.keysWithLostWrites());
@@ -99,6 +100,14 @@ class DeletionsTest {
     }
 
     @Test
+    void a_primary_hands_over_while_another_shard_is_down() {
+        List.of("cache-1", "cache-4").forEach(pod -> workloads.crash(pod, Workloads.Crash.CONTAINER_ENDS));
+        namespace.seconds(20);
+
+        assertTrue(call("cache-0", Disruption.Kind.DELETION).hasHandedOver());
+    }
+
+    @Test
     void a_primary_does_not_hand_over_to_a_terminating_replica() {
         namespace.pods.terminating("cache-3");
 
@@ -131,7 +140,9 @@ class DeletionsTest {
     void a_cluster_without_the_annotation_is_left_alone() {
         namespace.protect(false);
 
-        assertEquals(AdmissionResponse.allowed(), call("cache-0", Disruption.Kind.DELETION).response());
+        assertEquals(
+                AdmissionResponse.allowed(),
+                call("cache-0", Disruption.Kind.DELETION).response());
         assertEquals(List.of(), namespace.kubernetes.names());
     }
 

@@ -243,6 +243,7 @@ class DrainOperatorsTest {
 
     private List<String> maintenances() {
         return client.resources(NodeMaintenance.class).inNamespace(NAMESPACE).list().getItems().stream()
+                .filter(m -> !m.isMarkedForDeletion())
                 .map(m -> m.getMetadata().getName())
                 .toList();
     }

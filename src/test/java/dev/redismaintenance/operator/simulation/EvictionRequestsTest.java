@@ -140,7 +140,9 @@ class EvictionRequestsTest {
         k.namespace.notDrainable.put("worker-1", "no node has room");
 
         assertEquals(Optional.empty(), k.ask("cache-0", Disruption.Kind.EVICTION, true));
-        assertEquals(Optional.of("pod cache-1 would be held: no node has room"), k.ask("cache-1", Disruption.Kind.EVICTION, true));
+        assertEquals(
+                Optional.of("pod cache-1 would be held: no node has room"),
+                k.ask("cache-1", Disruption.Kind.EVICTION, true));
         k.seconds(10);
 
         assertEquals(writes, world.kubernetes.writes());

@@ -115,6 +115,8 @@ class OperatorPropertyTest {
             1_000_658L, // a request left its snapshot to a request that only a stale cache still listed
             1_100_209L, // an update waited for a pod whose worker had to be uncordoned before its return
             1_400_803L, // a pod on old files had the ID of a dead node, and got that node's position in some JVMs
+            2_000_070L, // a scale-down removed a primary while its replica was released
+            2_000_078L, // a deleted primary did not hand over while another shard was down
             1_200_271L // a drain and an update asked in turns, and every second refusal named no cause
             );
 
@@ -126,7 +128,7 @@ class OperatorPropertyTest {
 
     private static final int SMALLEST_SAMPLE = 20;
 
-    private static final Seeds SEEDS = new Seeds(900_001, 500, FAILED_ONCE, SMALLEST_SAMPLE);
+    private static final Seeds SEEDS = new Seeds(2_000_001, 500, FAILED_ONCE, SMALLEST_SAMPLE);
 
     /** Each state has to be reached by one in so many cases, and at least once. */
     private static final int RAREST = 50;

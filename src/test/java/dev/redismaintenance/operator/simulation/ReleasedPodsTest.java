@@ -40,7 +40,7 @@ class ReleasedPodsTest {
         leaveCluster(drain);
         assertEquals(Optional.empty(), w.insist(OTHER));
         w.untilRestored();
-        assertTrue(w.ask(OTHER, Disruption.Kind.EVICTION, true).isPresent());
+        assertTrue(w.ask(OTHER, Disruption.Kind.PROBE, true).isPresent());
     }
 
     @ParameterizedTest

@@ -5,11 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.redismaintenance.memory.Topology;
-import dev.redismaintenance.operator.drains.Disruption;
 import dev.redismaintenance.operator.simulation.world.SingleCluster;
 import dev.redismaintenance.operator.simulation.world.World;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -173,12 +171,5 @@ class RollingUpdateTest {
         assertFalse(world.pods.find("cache-5").orElseThrow().leave().drainable());
         k.second();
         assertTrue(world.pods.find("cache-5").orElseThrow().leave().drainable());
-    }
-
-    @Test
-    void a_scale_down_is_never_held() {
-        k.scaledDown.add("cache-2");
-        assertEquals(Optional.empty(), k.ask("cache-2", Disruption.Kind.CONTROLLER_DELETION, false));
-        assertFalse(world.pods.find("cache-2").orElseThrow().leave().request().isPresent());
     }
 }

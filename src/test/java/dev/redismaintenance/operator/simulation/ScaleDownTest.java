@@ -41,6 +41,19 @@ class ScaleDownTest {
     }
 
     @Test
+    void a_primary_waits_while_its_replica_is_released_for_another_maintenance() {
+        SingleCluster k = SingleCluster.ofThreeWorkers();
+        k.world.pods.template("v1");
+        assertEquals(Optional.empty(), k.insist("cache-2"));
+        k.scaledDown.add("cache-5");
+
+        assertTrue(k.ask("cache-5", REMOVAL, false).orElseThrow().contains("its replica cache-2 is released"));
+
+        assertEquals(Optional.empty(), k.insist("cache-5", REMOVAL));
+        assertTrue(k.primaries().contains("cache-2"));
+    }
+
+    @Test
     void a_replica_passes_at_its_first_request() {
         SingleCluster k = SingleCluster.ofThreeWorkers();
         k.scaledDown.add("cache-5");
@@ -56,7 +69,10 @@ class ScaleDownTest {
 
         String refusal = k.insist("cache-2", REMOVAL).orElseThrow();
 
-        assertTrue(refusal.contains("--cluster-weight " + k.world.cluster.id("cache-2").value() + "=0"), refusal);
+        assertTrue(
+                refusal.contains(
+                        "--cluster-weight " + k.world.cluster.id("cache-2").value() + "=0"),
+                refusal);
         assertFalse(k.namespace.cluster("cache").slotsMoved());
 
         k.world.cluster.personReshards("cache-2", "cache-0", k.world.cluster.slots("cache-2"));

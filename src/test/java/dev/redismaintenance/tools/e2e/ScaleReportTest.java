@@ -19,12 +19,12 @@ class ScaleReportTest {
     @Test
     void aDrainIsComparedWithTheHookAndItsReturnWithTheSample() {
         results.put(ScaleTrial.SAMPLE_DRAIN, measured(7, 10, 50));
-        results.put(ScaleTrial.LARGE_DRAIN, measured(15, 31, 150));
+        results.put(ScaleTrial.LARGE_DRAIN, measured(13, 31, 150));
         results.put(ScaleTrial.LARGE_HOOK, measured(10, 0, 50));
 
         assertContains(
                 report(ScaleCase.LARGE_DRAIN).text(),
-                "| the drain, against the hook's | 1.50 times | 1.50 times | held |",
+                "| the drain, against the hook's | 1.30 times | 1.30 times | held |",
                 "| the return, against that of 6 pods | 3.00 times | 3.10 times | **missed** |",
                 "above the hook's | 100 ms | 100 ms | held |");
         assertEquals(1, report(ScaleCase.LARGE_DRAIN).violations().size());

@@ -1,10 +1,10 @@
 package dev.redismaintenance.tools.e2e;
 
-import java.util.List;
 import dev.redismaintenance.ground.Placement;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;

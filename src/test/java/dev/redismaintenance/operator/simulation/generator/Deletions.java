@@ -12,6 +12,8 @@ import java.util.function.Consumer;
 final class Deletions {
     /** A fault or a stop has been noticed by all servers and by the operator's caches after this time. */
     private static final int CALM = 15;
+    /** Four times the node timeout of the simulated servers, and the time of the call. */
+    private static final int ELECTION_PAUSE = 20 + DelayedCall.PATIENCE;
 
     private final Run run;
     private final Dice dice;
@@ -31,8 +33,9 @@ final class Deletions {
         return switch (dice.between(0, 9)) {
             case 0, 1, 2, 3 -> delete(pod);
             case 4, 5 -> call("resize of ", pod, Disruption.Kind.RESIZE, call -> restart(pod));
-            case 6 -> run.begin("a taint deletes the pods of " + worker)
-                    .then(Activity.once(() -> namespace.on(worker).forEach(one -> run.start(delete(one)))));
+            case 6 ->
+                run.begin("a taint deletes the pods of " + worker)
+                        .then(Activity.once(() -> namespace.on(worker).forEach(one -> run.start(delete(one)))));
             default -> new OwnerChanges(run, dice).scaleDownMember();
         };
     }
@@ -79,10 +82,15 @@ final class Deletions {
         if (!call.hasFailed() && call.warning().isEmpty()) {
             violated("the primary " + pod + " stops without a warning");
         }
-        boolean possible = cluster.hasMajority() && cluster.otherCopies(pod).stream().anyMatch(copy -> staysWithCopy(cluster, copy));
+        boolean possible = cluster.hasMajority()
+                && cluster.otherCopies(pod).stream().anyMatch(copy -> staysWithCopy(cluster, copy));
         if (possible
-                && !run.findings.exempts(Exemption.DELETION_WITHOUT_OPERATOR, call.hasFailed() || run.operatorWasHinderedWithin(CALM))
-                && !run.findings.exempts(Exemption.DELETION_BESIDE_FAULT, !cluster.faulty.isEmpty() || cluster.changedWithin(CALM))) {
+                && !run.findings.exempts(
+                        Exemption.REDIS_PAUSES_ELECTIONS, cluster.servers.pausesElections(pod, ELECTION_PAUSE))
+                && !run.findings.exempts(
+                        Exemption.DELETION_WITHOUT_OPERATOR, call.hasFailed() || run.operatorWasHinderedWithin(CALM))
+                && !run.findings.exempts(
+                        Exemption.DELETION_BESIDE_FAULT, !cluster.faulty.isEmpty() || cluster.changedWithin(CALM))) {
             violated("the primary " + pod + " stops beside " + cluster.otherCopies(pod));
         }
     }

@@ -11,6 +11,8 @@ public enum Exemption {
     DELETION_WITHOUT_OPERATOR(Rule.DELETION_GETS_HANDOVER),
     /** A server has a fault, or a fault or the owner has changed the cluster in the last 15 seconds. */
     DELETION_BESIDE_FAULT(Rule.DELETION_GETS_HANDOVER),
+    /** The primary was elected so recently that Redis allows its shard no further election. Valkey has no such rule. */
+    REDIS_PAUSES_ELECTIONS(Rule.DELETION_GETS_HANDOVER),
     /** Another pod of the cluster is terminating, pending, or on a released worker, and the held pod has a copy of a shard. */
     ANOTHER_POD_IS_AWAY(Rule.SAFE_POD_GOES),
     /** An update is held while an updated pod of the cluster is down or has no copy. The update may be the cause. */

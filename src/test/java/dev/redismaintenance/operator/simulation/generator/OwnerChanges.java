@@ -148,7 +148,8 @@ final class OwnerChanges {
         BooleanSupplier possible = () -> run.namespace.scaledDown.isEmpty()
                 && cluster.shardOf.getOrDefault(highest.get(), TrueCluster.SPARE) != TrueCluster.SPARE
                 && cluster.members(cluster.shardOf.get(highest.get())).size() > 1;
-        return whenSound(possible, Activity.once(() -> run.start(remove(highestSet().lowerReplicas()))));
+        return whenSound(
+                possible, Activity.once(() -> run.start(remove(highestSet().lowerReplicas()))));
     }
 
     private Activity remove(String pod) {
@@ -168,8 +169,10 @@ final class OwnerChanges {
     }
 
     private void removed(String pod) {
-        boolean last = servers.up(pod) && cluster.ownsSlots(pod) && !run.namespace.pods.isTerminating(pod) && run.withOperator;
-        if (last && (cluster.volumes == Volumes.NONE || !cluster.otherCopies(pod).isEmpty())) {
+        boolean last =
+                servers.up(pod) && cluster.ownsSlots(pod) && !run.namespace.pods.isTerminating(pod) && run.withOperator;
+        if (last
+                && (cluster.volumes == Volumes.NONE || !cluster.otherCopies(pod).isEmpty())) {
             run.findings.violated(Rule.NEEDED_POD_STAYS, "the scale-down removes the primary " + pod);
         }
         tell(pod + " is scaled away");
@@ -179,9 +182,10 @@ final class OwnerChanges {
         cluster.watched.disturb();
         run.namespace.pods.scheduler().removeForGood(pod);
         cluster.applyBudgets();
-        run.start(run.pause(PATIENCE / 2).then(Activity.once(() -> cluster.pods().stream()
-                .filter(servers::up)
-                .forEach(other -> servers.personForgets(other, id)))));
+        run.start(run.pause(PATIENCE / 2)
+                .then(Activity.once(() -> cluster.pods().stream()
+                        .filter(servers::up)
+                        .forEach(other -> servers.personForgets(other, id)))));
     }
 
     private void replicate(String pod) {

@@ -19,7 +19,8 @@ public final class DelayedCall implements Activity {
 
     public DelayedCall(SharedNamespace namespace, String pod, Disruption.Kind kind) {
         this.namespace = namespace;
-        this.request = new Disruption(InMemoryKubernetes.NAMESPACE, pod, Optional.empty(), kind, false, false, Set.of("server"));
+        this.request = new Disruption(
+                InMemoryKubernetes.NAMESPACE, pod, Optional.empty(), kind, false, false, Set.of("server"));
     }
 
     @Override
@@ -30,7 +31,9 @@ public final class DelayedCall implements Activity {
         boolean late = seconds++ >= PATIENCE;
         result = process.flatMap(receiver -> receiver.look(request, late));
         boolean open = process.filter(receiver -> !receiver.isDead()).isPresent() && !late;
-        boolean over = !open || result.filter(found -> !(found instanceof DeletionCheck.Result.Pending)).isPresent();
+        boolean over = !open
+                || result.filter(found -> !(found instanceof DeletionCheck.Result.Pending))
+                        .isPresent();
         if (over && result.isPresent()) {
             namespace.answered(request, response().refusal());
         }

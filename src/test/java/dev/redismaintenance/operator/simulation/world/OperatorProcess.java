@@ -1,10 +1,5 @@
 package dev.redismaintenance.operator.simulation.world;
 
-import java.util.concurrent.CompletableFuture;
-import dev.redismaintenance.operator.drains.DisruptionRouter;
-import dev.redismaintenance.operator.drains.DisruptionPolicy;
-import dev.redismaintenance.operator.drains.DeletionCheck;
-import dev.redismaintenance.operator.drains.AdmissionResponse;
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.kubernetes.FreshOptIns;
@@ -14,8 +9,12 @@ import dev.redismaintenance.kubernetes.Machine;
 import dev.redismaintenance.memory.CallCounter;
 import dev.redismaintenance.memory.InMemoryCluster;
 import dev.redismaintenance.operator.drains.AdmissionChecks;
+import dev.redismaintenance.operator.drains.AdmissionResponse;
 import dev.redismaintenance.operator.drains.AutomaticDrains;
+import dev.redismaintenance.operator.drains.DeletionCheck;
 import dev.redismaintenance.operator.drains.Disruption;
+import dev.redismaintenance.operator.drains.DisruptionPolicy;
+import dev.redismaintenance.operator.drains.DisruptionRouter;
 import dev.redismaintenance.operator.drains.DrainLoop;
 import dev.redismaintenance.operator.drains.DrainSettings;
 import dev.redismaintenance.operator.drains.FailClosed;
@@ -31,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 
 /** One life of an operator pod in a {@link SharedNamespace}, wired as in production: its parts share a memory and die together. */
 public final class OperatorProcess {
@@ -71,13 +71,21 @@ public final class OperatorProcess {
         policy = new DisruptionRouter(
                 cache,
                 new PodProtection(
-                        cache, api, loop.memory(), requests, loop.releases()::objection, new AdmissionChecks(Runnable::run, clock), clock),
+                        cache,
+                        api,
+                        loop.memory(),
+                        requests,
+                        loop.releases()::objection,
+                        new AdmissionChecks(Runnable::run, clock),
+                        clock),
                 (request, patience) -> CompletableFuture.completedFuture(answerAtOnce(request)));
     }
 
     /** The call for a scale-down is too short for a second look. */
     private AdmissionResponse answerAtOnce(Disruption request) {
-        return lookNow(request, true) instanceof DeletionCheck.Result.Decided decided ? decided.response() : AdmissionResponse.allowed();
+        return lookNow(request, true) instanceof DeletionCheck.Result.Decided decided
+                ? decided.response()
+                : AdmissionResponse.allowed();
     }
 
     private DeletionCheck.Result lookNow(Disruption request, boolean last) {
@@ -85,7 +93,8 @@ public final class OperatorProcess {
             return new DeletionCheck.Result.Decided(AdmissionResponse.allowed());
         }
         try {
-            DeletionCheck.Result found = deletions.look(request, namespace.world.clock().instant().plus(PATIENCE));
+            DeletionCheck.Result found =
+                    deletions.look(request, namespace.world.clock().instant().plus(PATIENCE));
             return last && found instanceof DeletionCheck.Result.Pending
                     ? new DeletionCheck.Result.Decided(deletions.undecided(request, "its failover is not complete yet"))
                     : found;
@@ -136,8 +145,7 @@ public final class OperatorProcess {
     /** Returns the webhook's answer, or empty if the call fails. */
     Optional<Optional<String>> call(Disruption request) {
         List<Optional<String>> answers = new ArrayList<>();
-        whileRunning(
-                () -> answers.add(policy.answer(request, PATIENCE).join().refusal()));
+        whileRunning(() -> answers.add(policy.answer(request, PATIENCE).join().refusal()));
         return answers.stream().filter(answer -> runs()).findFirst();
     }
 
