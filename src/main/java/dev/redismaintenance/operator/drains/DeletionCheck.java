@@ -35,6 +35,9 @@ public record DeletionCheck(
     /** With the time for the last check, a deletion stays below the ten seconds that the manual promises. */
     public static final Duration LONGEST_WAIT = Duration.ofSeconds(7);
 
+    /** The StatefulSet controller asks again, so its failover can wait behind others. This is below {@link DeletionRequest#LIFETIME}. */
+    private static final Duration LONGEST_SCALE_DOWN = Duration.ofSeconds(45);
+
     private static final Logger LOG = LoggerFactory.getLogger(DeletionCheck.class);
 
     /** What one look has found. */
@@ -108,8 +111,9 @@ public record DeletionCheck(
     }
 
     private boolean hasFailed(MaintenanceRequest m) {
-        return m.stage().stalled()
-                || !clock.instant().isBefore(m.deletion().orElseThrow().at().plus(LONGEST_WAIT));
+        boolean scaleDown = m.requestedBy().equals(Optional.of(LeaveRequest.Kind.ScaleDown));
+        Instant end = m.deletion().orElseThrow().at().plus(scaleDown ? LONGEST_SCALE_DOWN : LONGEST_WAIT);
+        return m.stage().stalled() || !clock.instant().isBefore(end);
     }
 
     private Result decide(Disruption request, Situation s, Optional<MaintenanceRequest> own)
@@ -129,13 +133,13 @@ public record DeletionCheck(
         }
         Optional<ScaleDown> scaleDown = pods.scaleDown(request.namespace(), request.pod())
                 .filter(any -> request.kind() == Disruption.Kind.CONTROLLER_DELETION);
-        Optional<Member> released = planner.releasedReplica()
+        Optional<Member> released = planner.replicaInMaintenance()
                 .filter(any -> scaleDown.filter(how -> !how.toZero()).isPresent());
         if (released.isPresent()) {
             return new Result.Decided(refusal(
                     request,
                     "its replica " + released.get().name()
-                            + " is released for another maintenance. Wait, or see kubectl get rnm -n "
+                            + " is in another maintenance. Wait, or see kubectl get rnm -n "
                             + request.namespace()));
         }
         Optional<ScaleDownLoss> loss = scaleDown.flatMap(how -> ScaleDownLoss.of(s, how));

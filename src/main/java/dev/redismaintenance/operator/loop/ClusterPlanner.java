@@ -6,6 +6,7 @@ import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.Step;
+import dev.redismaintenance.plan.pod.DeletionPlanner;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -25,9 +26,12 @@ import java.util.stream.Collectors;
  * </ol>
  */
 final class ClusterPlanner {
-    /** A worker that may be shut down has to learn at once that it no longer may. */
+    /** A worker that may be shut down has to learn at once that it no longer may. A deleted primary has only seconds. */
     private static final Comparator<Wish> ORDER = Comparator.comparing(
                     (Wish w) -> !w.asked().releases())
+            .thenComparing(w -> DeletionPlanner.of(w.situation())
+                    .filter(DeletionPlanner::isPrimary)
+                    .isEmpty())
             .thenComparing(w -> -w.deferrals())
             .thenComparing(w -> !w.situation().begun())
             .thenComparing(

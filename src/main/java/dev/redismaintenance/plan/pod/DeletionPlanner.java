@@ -1,6 +1,7 @@
 package dev.redismaintenance.plan.pod;
 
 import dev.redismaintenance.cluster.NodeId;
+import dev.redismaintenance.cluster.pod.LeaveRequest;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.Member;
@@ -56,24 +57,39 @@ public final class DeletionPlanner {
                 && s.target().filter(Member::reachable).isPresent();
     }
 
-    /** Returns the replica that is in sync, stays, and can take over. */
+    /** Returns the replica that is in sync and can take over. A replica that is to leave too is held again once it is the primary. */
     public Optional<Member> replacement() {
         Set<NodeId> gone = new HashSet<>(s.released());
         gone.addAll(deletion.removed());
         return s.target()
                 .filter(node -> node.voter() && node.reachable())
-                .flatMap(primary -> new Candidates(s, primary, gone, true).best(replica -> true))
-                .filter(Member::inSync);
+                .flatMap(primary -> new Candidates(s, primary, gone, true)
+                        .best(replica -> true)
+                        .filter(Member::inSync)
+                        .or(() -> new Candidates(s, primary, deletion.removed(), true).lastResort(this::staysForNow)));
     }
 
-    /** Returns a replica that could take over, had another maintenance not released its pod. */
-    public Optional<Member> releasedReplica() {
+    private boolean staysForNow(PodFacts pod) {
+        return !pod.leave().drainable() || (!deletion.removed().isEmpty() && awaitsUpdate(pod));
+    }
+
+    /** The StatefulSet controller updates no pod before its scale-down is over ({@code updateStatefulSet}). */
+    private static boolean awaitsUpdate(PodFacts pod) {
+        return pod.leave()
+                .request()
+                .filter(request -> request.kind() == LeaveRequest.Kind.Update)
+                .isPresent();
+    }
+
+    /** Returns a replica that stays, and that another maintenance will bring back into service. */
+    public Optional<Member> replicaInMaintenance() {
         return s.target().filter(Member::voter).stream()
                 .flatMap(primary -> s.view().replicasOf(primary.id()).stream())
-                .filter(replica -> replica.inSync() && !deletion.removed().contains(replica.id()))
-                .filter(replica -> replica.pod()
-                        .filter(pod -> pod.leave().drainable() && !pod.terminating())
-                        .isPresent())
+                .filter(replica -> !deletion.removed().contains(replica.id()))
+                .filter(replica ->
+                        replica.pod().filter(DeletionPlanner::awaitsUpdate).isEmpty())
+                .filter(replica -> s.peers().stream()
+                        .anyMatch(peer -> peer.begun() && peer.node().equals(Optional.of(replica.id()))))
                 .findFirst();
     }
 

@@ -80,6 +80,14 @@ public final class Candidates {
                         .thenComparing(Member::id));
     }
 
+    /** Returns a replica in sync that would win the election after the primary's stop, although a maintenance wants its pod. */
+    public Optional<Member> lastResort(Predicate<PodFacts> stays) {
+        return view.replicasOf(primary.id()).stream()
+                .filter(m -> m.inSync() && !m.failing() && !gone.contains(m.id()) && unable(m).isEmpty())
+                .filter(m -> m.pod().filter(pod -> !pod.terminating() && stays.test(pod)).isPresent())
+                .min(Comparator.comparing(Member::id));
+    }
+
     /** One that cannot take over only at the moment. The others remember a primary that has failed over as one without slots. */
     public Optional<Member> returning() {
         List<Member> replicas = view.replicasOf(primary.id());

@@ -108,6 +108,20 @@ class DeletionsTest {
     }
 
     @Test
+    void a_primary_hands_over_to_a_replica_whose_own_maintenance_has_just_begun() {
+        namespace.kubernetes.apply("repair", "cache-3", spec -> spec.setEvictHaReplica(false));
+        DelayedCall call = new DelayedCall(namespace, "cache-0", Disruption.Kind.DELETION);
+        cluster.disturb();
+        namespace.within(10, "the label", () -> namespace.pods.closed().contains("cache-3"));
+
+        while (!call.act()) {
+            namespace.second();
+        }
+
+        assertTrue(call.hasHandedOver(), () -> call.warning().orElse(""));
+    }
+
+    @Test
     void a_primary_does_not_hand_over_to_a_terminating_replica() {
         namespace.pods.terminating("cache-3");
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.redismaintenance.cluster.pod.ScaleDown;
+import dev.redismaintenance.cluster.pod.UpdatePlan;
 import dev.redismaintenance.memory.Topology;
 import dev.redismaintenance.operator.drains.Disruption;
 import dev.redismaintenance.operator.simulation.world.SingleCluster;
@@ -47,9 +48,24 @@ class ScaleDownTest {
         assertEquals(Optional.empty(), k.insist("cache-2"));
         k.scaledDown.add("cache-5");
 
-        assertTrue(k.ask("cache-5", REMOVAL, false).orElseThrow().contains("its replica cache-2 is released"));
+        assertTrue(k.ask("cache-5", REMOVAL, false).orElseThrow().contains("its replica cache-2 is in another"));
 
         assertEquals(Optional.empty(), k.insist("cache-5", REMOVAL));
+        assertTrue(k.primaries().contains("cache-2"));
+    }
+
+    @Test
+    void a_scale_down_does_not_wait_for_an_update_that_waits_for_the_scale_down() {
+        SingleCluster k = SingleCluster.ofThreeWorkers();
+        k.world.pods.template("v1");
+        k.world.pods.template("v2");
+        assertEquals(Optional.empty(), k.insist("cache-2", REMOVAL));
+        k.namespace.cluster("cache").disturb();
+        k.world.pods.describeBy(pod -> pod, set -> Optional.of(new UpdatePlan("v2", true, 0, 0, 5)));
+        k.scaledDown.add("cache-5");
+
+        assertEquals(Optional.empty(), k.insist("cache-5", REMOVAL));
+
         assertTrue(k.primaries().contains("cache-2"));
     }
 

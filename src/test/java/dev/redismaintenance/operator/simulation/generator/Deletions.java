@@ -4,7 +4,9 @@ import dev.redismaintenance.operator.drains.Disruption;
 import dev.redismaintenance.operator.simulation.world.Activity;
 import dev.redismaintenance.operator.simulation.world.DelayedCall;
 import dev.redismaintenance.operator.simulation.world.SharedNamespace;
+import dev.redismaintenance.operator.simulation.world.WatchedCluster;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
@@ -62,14 +64,23 @@ final class Deletions {
     private Activity call(String what, String pod, Disruption.Kind kind, Consumer<DelayedCall> stop) {
         DelayedCall call = new DelayedCall(namespace, pod, kind);
         BooleanSupplier runs = () -> namespace.pods.exists(pod) && !namespace.pods.isTerminating(pod);
+        WatchedCluster watched = namespace.clusterOf(pod);
+        AtomicInteger earlier = new AtomicInteger();
+        Activity begin = run.begin(what + pod)
+                .then(Activity.once(() -> earlier.set(watched.handovers().size())));
         Activity end = Activity.once(() -> {
-            check(pod, call);
+            check(
+                    pod,
+                    call,
+                    watched.handovers().stream()
+                            .skip(earlier.get())
+                            .anyMatch(other -> !other.from().equals(pod)));
             stop.accept(call);
         });
-        return Activity.onlyIf(runs, run.begin(what + pod).then(call).then(Activity.onlyIf(runs, end)));
+        return Activity.onlyIf(runs, begin.then(call).then(Activity.onlyIf(runs, end)));
     }
 
-    private void check(String pod, DelayedCall call) {
+    private void check(String pod, DelayedCall call, boolean behindFailover) {
         TrueCluster cluster = run.clusterOf(pod);
         call.warning().ifPresent(run.story::tell);
         run.findings.reach(State.HANDOVER_BEFORE_DELETION, call.hasHandedOver());
@@ -85,6 +96,8 @@ final class Deletions {
         boolean possible = cluster.hasMajority()
                 && cluster.otherCopies(pod).stream().anyMatch(copy -> staysWithCopy(cluster, copy));
         if (possible
+                && !run.findings.exempts(
+                        Exemption.DELETION_BEHIND_FAILOVER, behindFailover && call.waited() >= DelayedCall.PATIENCE - 1)
                 && !run.findings.exempts(
                         Exemption.REDIS_PAUSES_ELECTIONS, cluster.servers.pausesElections(pod, ELECTION_PAUSE))
                 && !run.findings.exempts(

@@ -13,6 +13,8 @@ public enum Exemption {
     DELETION_BESIDE_FAULT(Rule.DELETION_GETS_HANDOVER),
     /** The primary was elected so recently that Redis allows its shard no further election. Valkey has no such rule. */
     REDIS_PAUSES_ELECTIONS(Rule.DELETION_GETS_HANDOVER),
+    /** The call has met the failover of another shard. Two failovers at a time fail, and simulated gossip can take seconds. */
+    DELETION_BEHIND_FAILOVER(Rule.DELETION_GETS_HANDOVER),
     /** Another pod of the cluster is terminating, pending, or on a released worker, and the held pod has a copy of a shard. */
     ANOTHER_POD_IS_AWAY(Rule.SAFE_POD_GOES),
     /** An update is held while an updated pod of the cluster is down or has no copy. The update may be the cause. */
