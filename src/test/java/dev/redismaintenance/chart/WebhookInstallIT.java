@@ -36,13 +36,15 @@ class WebhookInstallIT {
             add("/webhooks/0/clientConfig", "{\"url\": \"https://webhook.invalid\"}"),
             add("/webhooks/0/rules/0/resources", "[\"secrets\"]"),
             add("/webhooks/0/failurePolicy", "\"Fail\""),
+            add("/webhooks/1/failurePolicy", "\"Fail\""),
+            add("/webhooks/1/clientConfig/service/namespace", "\"shop\""),
             add("/webhooks/0/namespaceSelector", "{}"),
             add("/metadata/finalizers", "[\"example.com/stay\"]"),
             add("/metadata/labels/team", "\"caches\""),
             "{\"op\": \"remove\", \"path\": \"/webhooks/0/matchConditions\"}",
             "{\"op\": \"remove\", \"path\": \"/webhooks\"}",
             "{\"op\": \"copy\", \"from\": \"/webhooks/0\", \"path\": \"/webhooks/-\"}, "
-                    + add("/webhooks/1/name", "\"b.example.com\""));
+                    + add("/webhooks/2/name", "\"b.example.com\""));
 
     private static final String SECOND = CONFIGURATION + "-held";
     private static final List<String> FORBIDDEN_IN_SECOND = List.of(

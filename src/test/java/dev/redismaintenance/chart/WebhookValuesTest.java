@@ -58,6 +58,19 @@ class WebhookValuesTest {
     }
 
     @Test
+    void the_webhook_for_deletions_always_fails_open_within_ten_seconds_and_can_be_switched_off() {
+        ValidatingWebhook deletions = webhooks("failurePolicy: Fail, timeoutSeconds: 30").get(1);
+
+        assertEquals("Ignore", deletions.getFailurePolicy());
+        assertEquals(9, deletions.getTimeoutSeconds());
+        assertEquals(1, webhooks("delayDeletions: false").size());
+    }
+
+    private static List<ValidatingWebhook> webhooks(String values) {
+        return Chart.of(ValidatingWebhookConfiguration.class, Chart.objects(HOME, enabled(values))).get(0).getWebhooks();
+    }
+
+    @Test
     void the_chart_sets_nothing_that_the_operator_writes() {
         List<HasMetadata> objects = Chart.objects(HOME, enabled(""));
 

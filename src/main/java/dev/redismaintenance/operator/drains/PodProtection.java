@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers evictions and updates. The cache is enough to hold a pod that has opted in, and to pass any other. To let such a pod go takes fresh
- * evidence: the pod is read from the API server, and the servers confirm the operator's label. What takes too long is refused.
+ * Answers evictions and updates. The cache is enough to hold a pod that has opted in, and to pass any other. To let such a pod go takes
+ * fresh evidence: the pod is read from the API server, and the servers confirm the operator's label. What takes too long is refused.
  */
 public record PodProtection(
         ProtectedPods pods,

@@ -50,8 +50,8 @@ public enum EventReason {
             + "message has the result of the check and the program that set the field."),
     PlacementAtRisk(Type.Warning, "Pods have returned to other workers, and the cluster can no longer lose every single worker. Failovers "
             + "cannot change that. The event is on the pod's StatefulSet or other controller, and names the pods to move."),
-    NotProtected(Type.Warning, "A cluster has or had the annotation, but nothing holds its pods. The message has the cause and the fix. This "
-            + "event is on the StatefulSet, as are NotDrainable, AnnotationMissing, StoppedWithoutHandover, UpdateHeld and "
+    NotProtected(Type.Warning, "A cluster has or had the annotation, but nothing holds its pods. The message has the cause and the fix. "
+            + "This event is on the StatefulSet, as are NotDrainable, AnnotationMissing, StoppedWithoutHandover, UpdateHeld and "
             + "ScaleDownHeld."),
     NotDrainable(Type.Warning, "The drain of one of the cluster's workers would be held. The message has the cause and the fix."),
     NotResilient(Type.Warning, "The cluster would not survive the failure of one of its workers or zones. The message has the repair."),
