@@ -20,8 +20,13 @@ record StopResult(StopCase stop, List<Run> runs) {
     /** @param effect empty if the case ends the cluster */
     record Run(StopSteps.Outcome outcome, Optional<Effect> effect) {}
 
-    /** @param lostKeys how many of the keys that were loaded before the traffic are missing */
-    record Effect(Told client, long lostKeys, boolean restored) {
+    /**
+     * What the client has noticed, and what is left.
+     *
+     * @param lostKeys how many of the keys that were loaded before the traffic are missing
+     * @param moved a pod has not returned to its worker, so other roles may be safer
+     */
+    record Effect(Told client, long lostKeys, boolean restored, boolean moved) {
         long lost() {
             return lostKeys + client.lost();
         }
@@ -32,7 +37,7 @@ record StopResult(StopCase stop, List<Run> runs) {
         if (effects().anyMatch(effect -> effect.lost() > 0 || effect.client().stale() > 0)) {
             found.add("data is lost, or a read is stale");
         }
-        if (effects().anyMatch(effect -> !effect.restored())) {
+        if (effects().anyMatch(effect -> !effect.restored() && !effect.moved())) {
             found.add("the roles are not as before");
         }
         median(gaps())

@@ -69,8 +69,9 @@ final class StopScenario {
             traffic.delete();
             long lostKeys = LiveTraffic.keys(MEGABYTES) - cluster.loadedKeys();
             // the scheduler may have put both copies of a shard on one worker
-            usable = restored && places().equals(places);
-            return new StopResult.Run(outcome, Optional.of(new StopResult.Effect(told, lostKeys, restored)));
+            boolean moved = !places().equals(places);
+            usable = restored && !moved;
+            return new StopResult.Run(outcome, Optional.of(new StopResult.Effect(told, lostKeys, restored, moved)));
         }
     }
 
