@@ -59,7 +59,8 @@ class WebhookValuesTest {
 
     @Test
     void the_webhook_for_deletions_always_fails_open_within_ten_seconds_and_can_be_switched_off() {
-        ValidatingWebhook deletions = webhooks("failurePolicy: Fail, timeoutSeconds: 30").get(1);
+        ValidatingWebhook deletions =
+                webhooks("failurePolicy: Fail, timeoutSeconds: 30").get(1);
 
         assertEquals("Ignore", deletions.getFailurePolicy());
         assertEquals(9, deletions.getTimeoutSeconds());
@@ -67,7 +68,9 @@ class WebhookValuesTest {
     }
 
     private static List<ValidatingWebhook> webhooks(String values) {
-        return Chart.of(ValidatingWebhookConfiguration.class, Chart.objects(HOME, enabled(values))).get(0).getWebhooks();
+        return Chart.of(ValidatingWebhookConfiguration.class, Chart.objects(HOME, enabled(values)))
+                .get(0)
+                .getWebhooks();
     }
 
     @Test

@@ -146,7 +146,8 @@ record StopSteps(
             }));
         } finally {
             kubectl("delete", "pod/preemptor", "priorityclass/redis-maintenance-e2e", "--ignore-not-found");
-            // the successor stays pending for minutes after the end of another pod's anti-affinity (measured with Kubernetes 1.34)
+            // the successor stays pending for minutes after the end of another pod's anti-affinity (measured with
+            // Kubernetes 1.34)
             kubectl("delete", "pod", victim, "--ignore-not-found");
         }
     }
