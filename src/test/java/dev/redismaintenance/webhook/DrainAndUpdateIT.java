@@ -45,7 +45,8 @@ class DrainAndUpdateIT {
 
     @Core
     @Test
-    void a_drain_and_an_update_stop_only_replicas_and_lose_no_write(@TempDir Path directory) throws Exception {
+    void a_drain_an_update_and_a_deletion_stop_only_replicas_and_lose_no_write(@TempDir Path directory)
+            throws Exception {
         try (Ground ground = new Ground();
                 RedisCluster cluster = annotatedCluster(ground);
                 InstalledWebhook installed = new InstalledWebhook(ground.api, ground.namespace);
@@ -80,38 +81,18 @@ class DrainAndUpdateIT {
             awaitRest(ground, installed);
             assertEquals(before, cluster.placement());
 
+            person.pods().inNamespace(ground.namespace).withName("cache-0").delete();
+            try (Jedis replica = cluster.jedis("cache-3")) {
+                assertTrue(replica.info("replication").contains("role:master"), operator.log());
+            }
+            cluster.recreatePod("cache-0");
+            awaitRest(ground, installed);
+            assertEquals(before, cluster.placement());
+
             traffic.awaitWrites(200);
             Traffic.Report report = traffic.stop();
             assertEquals(0, report.lost(), report::toString);
             assertEquals(0, report.stale(), report::toString);
-            assertFalse(operator.log().contains("ERROR"), operator.log());
-        }
-    }
-
-    @Core
-    @Test
-    void the_deletion_of_a_primary_passes_in_one_call_after_a_failover_and_loses_no_write(@TempDir Path directory)
-            throws Exception {
-        try (Ground ground = new Ground();
-                RedisCluster cluster = annotatedCluster(ground);
-                InstalledWebhook installed = new InstalledWebhook(ground.api, ground.namespace);
-                KubernetesClient person = as(ground, null);
-                OperatorRun operator = PackagedOperator.serving(ground, installed, directory);
-                Traffic traffic = Traffic.on(cluster).start()) {
-            Placement before = cluster.placement();
-            patiently.until(() -> installed.probe("cache-1").contains("would have to wait"));
-            traffic.awaitWrites(200);
-
-            person.pods().inNamespace(ground.namespace).withName("cache-1").delete();
-            try (Jedis replica = cluster.jedis("cache-4")) {
-                assertTrue(replica.info("replication").contains("role:master"), operator.log());
-            }
-
-            cluster.recreatePod("cache-1");
-            awaitRest(ground, installed);
-            assertEquals(before, cluster.placement());
-            Traffic.Report report = traffic.stop();
-            assertEquals(0, report.lost(), report::toString);
             assertFalse(operator.log().contains("ERROR"), operator.log());
         }
     }

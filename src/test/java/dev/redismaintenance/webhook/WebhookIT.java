@@ -105,7 +105,7 @@ class WebhookIT {
 
     private void editClientConfig(Consumer<WebhookClientConfig> change) {
         Ground.edit(installed.configuration(), configuration -> {
-            change.accept(configuration.getWebhooks().get(0).getClientConfig());
+            configuration.getWebhooks().forEach(entry -> change.accept(entry.getClientConfig()));
             return configuration;
         });
     }
