@@ -6,6 +6,8 @@ import java.util.Optional;
 enum Eviction {
     REAL("", "{}"),
     DRY_RUN_IN_QUERY("?dryRun=All", "{}"),
+    /** A dry run from the operator's namespace is refused whenever the pod is held. */
+    PROBE("?dryRun=All", "{}"),
     /** {@code kubectl drain --dry-run=server} sends this form. */
     DRY_RUN_IN_OPTIONS("", "{\"dryRun\":[\"All\"]}");
 
@@ -17,13 +19,21 @@ enum Eviction {
         this.deleteOptions = deleteOptions;
     }
 
+    private String[] user() {
+        return this == PROBE
+                ? new String[] {
+                    "--as=system:serviceaccount:" + Installation.NAMESPACE + ":probe", "--as-group=system:masters"
+                }
+                : new String[0];
+    }
+
     /** Returns the message of a refusal with status 429. Any other error is thrown, because drain tools do not retry it. */
     Optional<String> refusal(String pod) {
         String body =
                 "{\"apiVersion\":\"policy/v1\",\"kind\":\"Eviction\",\"metadata\":{\"name\":\"%s\"},\"deleteOptions\":%s}"
                         .formatted(pod, deleteOptions);
         try {
-            Kube.post("/api/v1/namespaces/" + Kube.NAMESPACE + "/pods/" + pod + "/eviction" + query, body);
+            Kube.post("/api/v1/namespaces/" + Kube.NAMESPACE + "/pods/" + pod + "/eviction" + query, body, user());
             Cli.say("# eviction of %s (%s): allowed", pod, this);
             return Optional.empty();
         } catch (IllegalStateException e) {

@@ -216,9 +216,7 @@ record HoldSteps(HoldCluster cluster, MaintenanceHistory history) {
         Polling.untilNothing(
                 "the protection of " + pod,
                 TIMEOUT,
-                () -> Eviction.DRY_RUN_IN_OPTIONS.refusal(pod).isPresent()
-                        ? Optional.empty()
-                        : Optional.of("not held"));
+                () -> Eviction.PROBE.refusal(pod).isPresent() ? Optional.empty() : Optional.of("not held"));
     }
 
     void finishUpdate() {

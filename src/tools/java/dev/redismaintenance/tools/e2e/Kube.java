@@ -25,8 +25,8 @@ final class Kube {
         Cli.given(manifest, command(namespaced("apply", "-f", "-")));
     }
 
-    static void post(String path, String body) {
-        Cli.given(body, command("create", "--raw", path, "-f", "-"));
+    static void post(String path, String body, String... options) {
+        Cli.given(body, command(Stream.concat(Stream.of(options), Stream.of("create", "--raw", path, "-f", "-")).toArray(String[]::new)));
     }
 
     /** As a person types it, and shown. */

@@ -64,9 +64,7 @@ final class ReleaseCluster {
         Polling.untilNothing(
                 "the protection of " + name,
                 TIMEOUT,
-                () -> Eviction.DRY_RUN_IN_OPTIONS.refusal(primary()).isPresent()
-                        ? Optional.empty()
-                        : Optional.of("not held"));
+                () -> Eviction.PROBE.refusal(primary()).isPresent() ? Optional.empty() : Optional.of("not held"));
     }
 
     void annotate(String annotation) {

@@ -61,9 +61,7 @@ record StaleReleaseSteps(ReleaseRun run) {
         Polling.untilNothing(
                 "the return of " + pod + " to service",
                 ReleaseRun.TIMEOUT,
-                () -> Eviction.DRY_RUN_IN_OPTIONS.refusal(pod).isPresent()
-                        ? Optional.empty()
-                        : Optional.of("it is released"));
+                () -> Eviction.PROBE.refusal(pod).isPresent() ? Optional.empty() : Optional.of("it is released"));
         cancelDrainAfterHandover(cluster);
         require(snapshotsOf(pod) == 2, "the earlier version has " + snapshotsOf(pod) + " snapshots of " + pod);
 
