@@ -200,7 +200,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, namespace: shop, protected_cluster: cache }
             exp_annotations:
-              summary: "Cluster shop/cache has the annotation, but a drain would stop it without a handover."
+              summary: "Cluster shop/cache has or had the annotation, but a drain would stop it without a handover."
               runbook: docs/troubleshooting.md#clusternotprotected
       - { eval_time: 18m, alertname: ClusterNotProtected, exp_alerts: [] }
 

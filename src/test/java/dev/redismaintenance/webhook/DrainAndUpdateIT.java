@@ -86,6 +86,7 @@ class DrainAndUpdateIT {
                 assertTrue(replica.info("replication").contains("role:master"), operator.log());
             }
             cluster.recreatePod("cache-0");
+            label(ground, "cache-0", REVISION, "v2");
             awaitRest(ground, installed);
             assertEquals(before, cluster.placement());
 
