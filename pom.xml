@@ -12,7 +12,7 @@
   </licenses>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <maven.compiler.parameters>true</maven.compiler.parameters>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- Quarkus 3.33 is the line with long support. Its BOM decides which fabric8 client is shipped; ShippedVersionsTest compares them. -->
@@ -22,8 +22,8 @@
     <jedis.version>8.0.2</jedis.version>
     <archunit.version>1.5.1</archunit.version>
     <helm-java.version>0.0.21</helm-java.version>
-    <surefire.version>3.5.6</surefire.version>
-    <test.jvm>-Xmx1g -XX:+UseSerialGC</test.jvm>
+    <surefire.version>3.7.0</surefire.version>
+    <test.jvm>-Xmx1g -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED</test.jvm>
     <test.jit/>
     <!-- Vert.x encrypts each private key for a key store in memory. The default of 10,000 rounds took half a second per server (measured). -->
     <test.keyIterations>1</test.keyIterations>
@@ -135,19 +135,15 @@
       <!-- make e2e: draws docs/benchmarks/writes.svg -->
       <groupId>org.knowm.xchart</groupId>
       <artifactId>xchart</artifactId>
-      <version>3.8.8</version>
+      <version>4.0.3</version>
       <scope>test</scope>
-      <exclusions>
-        <!-- only for PDF and GIF -->
-        <exclusion>
-          <groupId>de.rototor.pdfbox</groupId>
-          <artifactId>graphics2d</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>com.madgag</groupId>
-          <artifactId>animated-gif-lib</artifactId>
-        </exclusion>
-      </exclusions>
+    </dependency>
+    <dependency>
+      <!-- XChart writes SVG with it -->
+      <groupId>de.erichseifert.vectorgraphics2d</groupId>
+      <artifactId>VectorGraphics2D</artifactId>
+      <version>0.13</version>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <!-- runs the Lua that Argo CD is given -->
@@ -167,6 +163,29 @@
 
   <build>
     <plugins>
+      <plugin>
+        <artifactId>maven-enforcer-plugin</artifactId>
+        <version>3.8.0</version>
+        <executions>
+          <execution>
+            <goals>
+              <goal>enforce</goal>
+            </goals>
+            <configuration>
+              <rules>
+                <requireJavaVersion>
+                  <version>${maven.compiler.release}</version>
+                  <message>The build needs JDK ${maven.compiler.release} or later. Install it, and set JAVA_HOME to it.</message>
+                </requireJavaVersion>
+                <requireMavenVersion>
+                  <version>3.10</version>
+                  <message>The build needs Maven 3.10 or later. Install it, and put its mvn first on the PATH.</message>
+                </requireMavenVersion>
+              </rules>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>io.quarkus</groupId>
         <artifactId>quarkus-maven-plugin</artifactId>
@@ -192,7 +211,7 @@
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>build-helper-maven-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.9.1</version>
         <executions>
           <execution>
             <!-- benchmarks, demo, image: programs that run servers and clusters with what the tests have for that -->
@@ -224,13 +243,13 @@
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
-        <version>3.5.1</version>
+        <version>3.12.0</version>
         <configuration>
           <java>
             <!-- hack/format.sh lists the newer files; the older ones keep their format -->
             <includes>${format.files}</includes>
             <palantirJavaFormat>
-              <version>2.89.0</version>
+              <version>2.103.0</version>
             </palantirJavaFormat>
           </java>
         </configuration>
@@ -306,14 +325,6 @@
       <id>long</id>
       <properties>
         <tests.tier>long</tests.tier>
-      </properties>
-    </profile>
-    <profile>
-      <!-- older ones have no warning to silence -->
-      <id>native-access</id>
-      <activation><jdk>[22,)</jdk></activation>
-      <properties>
-        <test.jvm>-Xmx1g -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED</test.jvm>
       </properties>
     </profile>
   </profiles>

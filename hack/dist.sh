@@ -38,7 +38,7 @@ read_settings() {
 find_tools() {
   local dir
   read -ra mvn <<<"${MVN:-mvn -B}"
-  command -v "${mvn[0]}" >/dev/null || die "${mvn[0]} is missing: install Maven and a JDK, version 17 or later"
+  command -v "${mvn[0]}" >/dev/null || die "${mvn[0]} is missing: install Maven 3.10 and JDK 25"
   if ! kubectl=$(type -P kubectl); then
     dir=$(hack/kube-binaries.sh kubectl) || die "kubectl is missing; its kustomize writes install.yaml"
     kubectl=$dir/kubectl

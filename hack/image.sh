@@ -2,7 +2,7 @@
 # Makes the container image as a tar, without a daemon and without a registry. make image-check starts it.
 #   IMAGE_NAME    name and tag (default redis-maintenance-operator:VERSION: the tag that chart and kustomization ask for)
 #   IMAGE_TAR     where to (default target/image.tar)
-#   IMAGE_BASE    a base image as a tar (docker save, skopeo copy … docker-archive:) with Java 17 or newer on its PATH;
+#   IMAGE_BASE    a base image as a tar (docker save, skopeo copy … docker-archive:) with Java 25 or newer on its PATH;
 #                 without it one is made of this machine's newest JDK and a C library (rootfs.sh has its settings)
 #   IMAGE_FORMAT  OCI (default) or Docker: what docker load took before version 25
 set -euo pipefail

@@ -22,6 +22,6 @@ out=$(mktemp -d); trap 'rm -rf "$out"' EXIT
 echo "lint: ${#new[@]} files"
 # Off: forms of Javadoc, timers that run until their process ends, String.split (the alternative is another library), and what only tests do.
 off=(MissingSummary FutureReturnValueIgnored StringSplitter UnnecessaryAsync ArrayRecordComponent EnumOrdinal)
-javac "${exports[@]}" -J-Xmx1g --release 17 -parameters -proc:none -Werror -XDcompilePolicy=simple --should-stop=ifError=FLOW -Xmaxwarns 1000 \
+javac "${exports[@]}" -J-Xmx1g --release 25 -parameters -proc:none -Werror -XDcompilePolicy=simple --should-stop=ifError=FLOW -Xmaxwarns 1000 \
   -processorpath "$(cat target/lint.tool)" "-Xplugin:ErrorProne $(printf -- '-Xep:%s:OFF ' "${off[@]}")" \
   -classpath "target/classes:target/test-classes:$(cat target/lint.classpath)" -d "$out" "${new[@]}"

@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- Error Prone and what it needs, for lint.sh. 2.42.0 is the last version for Java 17. -->
+<!-- Error Prone and what it needs, for lint.sh. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>dev.redismaintenance</groupId>
@@ -10,7 +10,7 @@
     <dependency>
       <groupId>com.google.errorprone</groupId>
       <artifactId>error_prone_core</artifactId>
-      <version>2.42.0</version>
+      <version>2.54.0</version>
     </dependency>
   </dependencies>
 </project>

@@ -20,21 +20,21 @@ newest() {
   local dir
   for dir in "$on_path" "${JAVA_HOME:-}" /usr/lib/jvm/*; do
     [ -x "$dir/bin/jlink" ] || continue
-    case $(release_of "$dir") in 17 | 21 | 25 | 29) printf '%s %s\n' "$(release_of "$dir")" "$dir" ;; esac
+    case $(release_of "$dir") in 25 | 29) printf '%s %s\n' "$(release_of "$dir")" "$dir" ;; esac
   done | sort -n | tail -1 | cut -d' ' -f2-
 }
 jdk=${IMAGE_JDK:-$(newest)}
 jdk=${jdk:-$on_path}
 [ -x "$jdk/bin/jlink" ] || die "no JDK with jlink: set IMAGE_JDK to one, $otherwise"
+[ "$(release_of "$jdk")" -ge 25 ] || die "$jdk is older than Java 25: set IMAGE_JDK to a newer JDK, $otherwise"
 
 link_java() {
-  local compression=zip-6 strip=--strip-debug modules
-  [ "$(release_of "$jdk")" -ge 21 ] || compression=2
+  local strip=--strip-debug modules
   # jlink strips native code with objcopy, which a machine without a compiler lacks.
   command -v objcopy >/dev/null || strip=--strip-java-debug-attributes
   modules=java.base,java.logging,java.management,java.naming,java.net.http,java.security.jgss,java.security.sasl,java.sql,java.xml
   modules+=,java.instrument,jdk.crypto.ec,jdk.unsupported,jdk.management,jdk.zipfs
-  "$jdk/bin/jlink" --output "$out.part/opt/java" "$strip" --no-man-pages --no-header-files --compress "$compression" \
+  "$jdk/bin/jlink" --output "$out.part/opt/java" "$strip" --no-man-pages --no-header-files --compress zip-6 \
     --add-modules "$modules" ||
     die "the jlink of $jdk failed: install that JDK's jmods package, or set IMAGE_JDK to another JDK, $otherwise"
 }

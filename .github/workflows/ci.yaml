@@ -28,8 +28,8 @@ jobs:
     steps:
       - run: |
           apt-get update
-          apt-get install -y --no-install-recommends binutils bzip2 ca-certificates curl default-jdk-headless gcc git jq libc6-dev make \
-            maven openssl procps python3-venv
+          apt-get install -y --no-install-recommends binutils bzip2 ca-certificates curl gcc git jq libc6-dev make \
+            maven openjdk-25-jdk-headless openssl procps python3-venv
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
@@ -40,6 +40,7 @@ jobs:
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
+      - run: hack/get-maven.sh >>"$GITHUB_PATH"
       - run: make test
         if: github.event_name != 'schedule'
       # The run's ID is new each night, and stays the same when a failed run is repeated.

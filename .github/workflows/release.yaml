@@ -42,7 +42,8 @@ jobs:
       - uses: actions/setup-java@b6effb05e454b25005698d916606bdc6ffcbf961 # v5.7.0
         with:
           distribution: temurin
-          java-version: "17"
+          java-version: "25"
+      - run: hack/get-maven.sh >>"$GITHUB_PATH"
       # The release has no image.tar, because that would be another image than the published one.
       - name: Build the files
         run: |
@@ -87,7 +88,8 @@ jobs:
       - uses: actions/setup-java@b6effb05e454b25005698d916606bdc6ffcbf961 # v5.7.0
         with:
           distribution: temurin
-          java-version: "17"
+          java-version: "25"
+      - run: hack/get-maven.sh >>"$GITHUB_PATH"
       - uses: helm/kind-action@ef37e7f390d99f746eb8b610417061a60e82a6cc # v1.14.0
         with:
           install_only: true

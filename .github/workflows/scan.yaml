@@ -21,7 +21,8 @@ jobs:
       - uses: actions/setup-java@b6effb05e454b25005698d916606bdc6ffcbf961 # v5.7.0
         with:
           distribution: temurin
-          java-version: "17"
+          java-version: "25"
+      - run: hack/get-maven.sh >>"$GITHUB_PATH"
       - run: mvn -B -Dmaven.test.skip=true package
       - run: docker build --pull --file src/main/docker/Dockerfile --tag localhost/operator:main .
       - uses: anchore/scan-action@e1165082ffb1fe366ebaf02d8526e7c4989ea9d2 # v7.4.0

@@ -215,12 +215,11 @@ final class ActionCalls {
     }
 
     private static JsonNode toV2Json(NodeAction task) {
-        String status =
-                switch (task.state()) {
-                    case queued, running, completed, failed -> task.state().name();
-                    case cancelling -> ActionState.running.name();
-                    case cancelled -> ActionState.failed.name();
-                };
+        String status = switch (task.state()) {
+            case queued, running, completed, failed -> task.state().name();
+            case cancelling -> ActionState.running.name();
+            case cancelled -> ActionState.failed.name();
+        };
         ObjectNode json = Json.object()
                 .put("action_uid", task.id())
                 .put("action_type", "task")

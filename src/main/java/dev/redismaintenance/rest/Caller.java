@@ -23,12 +23,11 @@ final class Caller {
         if (words.length < 2) {
             return Optional.empty();
         }
-        Optional<String> token =
-                switch (words[0].toLowerCase(Locale.ROOT)) {
-                    case "bearer" -> Optional.of(words[1]);
-                    case "basic" -> password(words[1]);
-                    default -> Optional.empty();
-                };
+        Optional<String> token = switch (words[0].toLowerCase(Locale.ROOT)) {
+            case "bearer" -> Optional.of(words[1]);
+            case "basic" -> password(words[1]);
+            default -> Optional.empty();
+        };
         return token.filter(TOKEN.asMatchPredicate()).map(Caller::new);
     }
 

@@ -16,27 +16,27 @@ final class DryRunWrites {
 
     /** @param dryRun marks each of its writes as a dry run */
     static void send(Kubernetes dryRun, String namespace, PlannedWrite write) throws KubernetesException {
-        if (write instanceof PlannedWrite.CreateSnapshot snapshot) {
-            dryRun.createSnapshot(namespace, snapshot.name(), SnapshotMap.MAINTENANCE, snapshot.placement());
-        } else if (write instanceof PlannedWrite.MarkPod mark) {
-            dryRun.mark(namespace, mark.pod(), mark.mark());
-        } else if (write instanceof PlannedWrite.CloseReadinessGate gate) {
-            dryRun.sayInService(namespace, gate.pod(), false);
-        } else if (write instanceof PlannedWrite.CreateMaintenance child) {
-            dryRun.createMaintenance(child.maintenance());
-        } else if (write instanceof PlannedWrite.ChangeCordon cordon) {
-            dryRun.changeCordon(cordon.kubernetesNode(), cordon.seen(), cordon.wanted());
-        } else if (write instanceof PlannedWrite.TakeLease lease) {
-            String version = dryRun.lease(namespace, lease.name())
-                    .map(LeaseState::version)
-                    .orElse("");
-            dryRun.writeLease(namespace, lease.name(), new LeaseState("dry-run", Duration.ofSeconds(1), "", version));
-        } else if (write instanceof PlannedWrite.WriteStatus status) {
-            NodeMaintenance resource = status.resource();
-            dryRun.writeStatus(
-                    resource, Optional.ofNullable(resource.getStatus()).orElseGet(NodeMaintenanceStatus::new));
-        } else {
-            throw new IllegalStateException("no way to try " + write);
+        switch (write) {
+            case PlannedWrite.CreateSnapshot snapshot ->
+                dryRun.createSnapshot(namespace, snapshot.name(), SnapshotMap.MAINTENANCE, snapshot.placement());
+            case PlannedWrite.MarkPod mark -> dryRun.mark(namespace, mark.pod(), mark.mark());
+            case PlannedWrite.CloseReadinessGate gate -> dryRun.sayInService(namespace, gate.pod(), false);
+            case PlannedWrite.CreateMaintenance child -> dryRun.createMaintenance(child.maintenance());
+            case PlannedWrite.ChangeCordon cordon ->
+                dryRun.changeCordon(cordon.kubernetesNode(), cordon.seen(), cordon.wanted());
+            case PlannedWrite.TakeLease lease -> {
+                String version = dryRun.lease(namespace, lease.name())
+                        .map(LeaseState::version)
+                        .orElse("");
+                dryRun.writeLease(
+                        namespace, lease.name(), new LeaseState("dry-run", Duration.ofSeconds(1), "", version));
+            }
+            case PlannedWrite.WriteStatus status -> {
+                NodeMaintenance resource = status.resource();
+                dryRun.writeStatus(
+                        resource, Optional.ofNullable(resource.getStatus()).orElseGet(NodeMaintenanceStatus::new));
+            }
+            case PlannedWrite.CreateEvent _ -> throw new IllegalStateException("no way to try " + write);
         }
     }
 }

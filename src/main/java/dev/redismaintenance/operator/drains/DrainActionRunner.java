@@ -25,18 +25,12 @@ import java.util.Optional;
  */
 record DrainActionRunner(Kubernetes kubernetes, String namespace, boolean webhook, DrainMemory known) {
     void run(DrainAction action) throws KubernetesException {
-        if (action instanceof DrainAction.Begin begin) {
-            begin(begin);
-        } else if (action instanceof DrainAction.End end) {
-            end(end);
-        } else if (action instanceof DrainAction.EndWithoutRestore end) {
-            endWithoutRestore(end);
-        } else if (action instanceof DrainAction.Forget forget) {
-            kubernetes.noteDeclined(forget.machine(), namespace, false);
-        } else if (action instanceof DrainAction.Withdraw withdraw) {
-            withdraw(withdraw.pod());
-        } else {
-            throw new IllegalStateException("no way to carry out " + action);
+        switch (action) {
+            case DrainAction.Begin begin -> begin(begin);
+            case DrainAction.End end -> end(end);
+            case DrainAction.EndWithoutRestore end -> endWithoutRestore(end);
+            case DrainAction.Forget forget -> kubernetes.noteDeclined(forget.machine(), namespace, false);
+            case DrainAction.Withdraw withdraw -> withdraw(withdraw.pod());
         }
     }
 

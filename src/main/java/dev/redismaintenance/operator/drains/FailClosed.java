@@ -28,25 +28,24 @@ public enum FailClosed {
 
     /** @param present the workloads that fail closed now, which tell the workload of an absent pod */
     Set<Workload> select(Namespace namespace, Set<Workload> present) {
-        Stream<Workload> selected =
-                switch (this) {
-                    case Held ->
-                        Stream.concat(
-                                namespace.pods().stream()
-                                        .filter(pod -> pod.leave().request().isPresent()
-                                                || pod.mark().isPresent()
-                                                || namespace.maintained().contains(pod.name()))
-                                        .map(pod -> Workload.of(namespace.name(), pod)),
-                                present.stream()
-                                        .filter(workload -> workload.namespace().equals(namespace.name()))
-                                        .filter(workload ->
-                                                namespace.maintained().stream().anyMatch(workload::has)));
-                    case Protected ->
-                        Stream.concat(
-                                namespace.pods().stream().map(pod -> Workload.of(namespace.name(), pod)),
-                                namespace.sets().stream().map(set -> new Workload(namespace.name(), set, true)));
-                    case Never -> Stream.empty();
-                };
+        Stream<Workload> selected = switch (this) {
+            case Held ->
+                Stream.concat(
+                        namespace.pods().stream()
+                                .filter(pod -> pod.leave().request().isPresent()
+                                        || pod.mark().isPresent()
+                                        || namespace.maintained().contains(pod.name()))
+                                .map(pod -> Workload.of(namespace.name(), pod)),
+                        present.stream()
+                                .filter(workload -> workload.namespace().equals(namespace.name()))
+                                .filter(workload ->
+                                        namespace.maintained().stream().anyMatch(workload::has)));
+            case Protected ->
+                Stream.concat(
+                        namespace.pods().stream().map(pod -> Workload.of(namespace.name(), pod)),
+                        namespace.sets().stream().map(set -> new Workload(namespace.name(), set, true)));
+            case Never -> Stream.empty();
+        };
         return selected.collect(Collectors.toSet());
     }
 }

@@ -38,13 +38,11 @@ record RequestedEviction(Wish wish) {
             return alone.holds() ? alone : decided;
         }
         EvictionRecord note = due.get();
-        String why =
-                switch (note.purpose()) {
-                    case RETURN -> "it can return to worker %s; it ran there before";
-                    case MOVE ->
-                        "it serves nothing and must move to another worker, because its shard has no copy outside %s";
-                    default -> "it is in maintenance, and all pods must leave worker %s";
-                };
+        String why = switch (note.purpose()) {
+            case RETURN -> "it can return to worker %s; it ran there before";
+            case MOVE -> "it serves nothing and must move to another worker, because its shard has no copy outside %s";
+            default -> "it is in maintenance, and all pods must leave worker %s";
+        };
         return new Decision.Act(
                 new Step.EvictPod(note.pod(), note.uid(), note.purpose()),
                 alone.reason(),

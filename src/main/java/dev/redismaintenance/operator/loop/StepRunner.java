@@ -37,73 +37,68 @@ public record StepRunner(Kubernetes kubernetes, Servers servers, OperatorMemory 
         String pod = seen.asked().pod();
         Optional<Recorded> recorded = seen.situation().recorded();
         RecordWriter records = new RecordWriter(kubernetes, namespace);
-        // the switch over a sealed type is not in Java 17; one line a step keeps it readable
-        if (step instanceof Step.TakeSnapshot s) {
-            if (s.replace().isPresent()) {
-                kubernetes.deleteSnapshot(namespace, s.replace().get());
+        switch (step) {
+            case Step.TakeSnapshot s -> {
+                if (s.replace().isPresent()) {
+                    kubernetes.deleteSnapshot(namespace, s.replace().get());
+                }
+                records.admit(seen.asked(), seen, now);
             }
-            records.admit(seen.asked(), seen, now);
-        } else if (step instanceof Step.UpdateRecord) {
-            records.update(seen.live().orElseThrow());
-        } else if (step instanceof Step.LeaveRecord) {
-            records.leave(seen.live().orElseThrow(), request.uid());
-        } else if (step instanceof Step.RecordSnapshot s) {
-            kubernetes.createSnapshot(namespace, s.name(), SnapshotMap.REQUESTED, RecordWriter.placement(seen.asked(), seen, now));
-        } else if (step instanceof Step.WriteMark s) {
-            kubernetes.mark(namespace, request.podName(), s.mark());
-        } else if (step instanceof Step.RemoveMark) {
-            kubernetes.unmark(namespace, request.podName());
-        } else if (step instanceof Step.RecordLoan s) {
-            kubernetes.recordLoans(namespace, recorded.orElseThrow().snapshot(), recorded.get().with(s.loan()).loans());
-        } else if (step instanceof Step.RecordTransfers s) {
-            kubernetes.recordTransfers(namespace, recorded.orElseThrow().snapshot(), s.transfers());
-        } else if (step instanceof Step.RecordSuccessor s) {
-            Recorded was = recorded.orElseThrow();
-            List<NodeId> ids = new ArrayList<>(was.predecessors());
-            ids.addAll(List.of(was.placement().node(), s.successor()));
-            kubernetes.recordSuccessors(namespace, was.notes(), ids.subList(1, ids.size()));
-        } else if (step instanceof Step.Forget s) {
-            // whoever still knows it could tell the others again when their ban is over
-            forEach(s.by(), id -> servers.forget(endpoint(seen, id), s.dead()));
-        } else if (step instanceof Step.CountSlots s) {
-            known.workers().count(pod, s.slots(), seen.endpoints(), seen.onlyKeyByKey());
-        } else if (step instanceof Step.MoveSlots s) {
-            List<NodeId> primaries = seen.situation().view().all().stream().filter(m -> m.role() == Role.PRIMARY).map(Member::id).toList();
-            known.workers().move(pod, s.transfers(),
-                    new SlotWorkers.Terms(seen.asked().spec().getMaxConcurrentMoves(), allowed(s, seen.situation()), seen.onlyKeyByKey(),
-                            report -> mayFork(seen, report)),
-                    seen.endpoints(), primaries);
-        } else if (step instanceof Step.Adopt s) {
-            adopt(s, seen);
-        } else if (step instanceof Step.StopSlots s) {
-            known.workers().stop(pod);
-            for (NodeId id : s.jobsOf()) {
-                servers.cancelJobs(endpoint(seen, id));
+            case Step.UpdateRecord _ -> records.update(seen.live().orElseThrow());
+            case Step.LeaveRecord _ -> records.leave(seen.live().orElseThrow(), request.uid());
+            case Step.RecordSnapshot s ->
+                    kubernetes.createSnapshot(namespace, s.name(), SnapshotMap.REQUESTED, RecordWriter.placement(seen.asked(), seen, now));
+            case Step.WriteMark s -> kubernetes.mark(namespace, request.podName(), s.mark());
+            case Step.RemoveMark _ -> kubernetes.unmark(namespace, request.podName());
+            case Step.RecordLoan s ->
+                    kubernetes.recordLoans(namespace, recorded.orElseThrow().snapshot(), recorded.get().with(s.loan()).loans());
+            case Step.RecordTransfers s -> kubernetes.recordTransfers(namespace, recorded.orElseThrow().snapshot(), s.transfers());
+            case Step.RecordSuccessor s -> {
+                Recorded was = recorded.orElseThrow();
+                List<NodeId> ids = new ArrayList<>(was.predecessors());
+                ids.addAll(List.of(was.placement().node(), s.successor()));
+                kubernetes.recordSuccessors(namespace, was.notes(), ids.subList(1, ids.size()));
             }
-        } else if (step instanceof Step.DeleteSnapshot s) {
-            kubernetes.deleteSnapshot(namespace, s.name());
-        } else if (step instanceof Step.SetSetting s) {
-            noting(s.node(), seen, now, server -> servers.set(server, s.name(), s.value()));
-        } else if (step instanceof Step.SetSettings s) {
-            forEach(s.settings(), set -> noting(set.node(), seen, now,
-                    server -> servers.set(server, set.name(), set.value())));
-        } else if (step instanceof Step.Handover s) {
-            seen.cluster().failovers().begin(request.name(), s, now);
-            failOver(s, seen);
-        } else if (step instanceof Step.Replicate s) {
-            noting(s.node(), seen, now, server -> servers.replicate(server, s.primary()));
-        } else if (step instanceof Step.LetGo s) {
-            noting(s.node(), seen, now, servers::letGo);
-        } else if (step instanceof Step.CopyFunctions s) {
-            forEach(s.libraries(), name -> servers.copyLibrary(endpoint(seen, s.from()), endpoint(seen, s.to()), name));
-        } else if (step instanceof Step.Meet s) {
-            meet(s, seen);
-        } else if (step instanceof Step.MeetAll s) {
-            for (Step.Meet meeting : s.meetings()) {
-                meet(meeting, seen);
+            case Step.Forget s -> {
+                // whoever still knows it could tell the others again when their ban is over
+                forEach(s.by(), id -> servers.forget(endpoint(seen, id), s.dead()));
             }
-        } else {
-            throw new IllegalStateException("no way to carry out " + step);
+            case Step.CountSlots s -> known.workers().count(pod, s.slots(), seen.endpoints(), seen.onlyKeyByKey());
+            case Step.MoveSlots s -> {
+                List<NodeId> primaries =
+                        seen.situation().view().all().stream().filter(m -> m.role() == Role.PRIMARY).map(Member::id).toList();
+                known.workers().move(pod, s.transfers(),
+                        new SlotWorkers.Terms(seen.asked().spec().getMaxConcurrentMoves(), allowed(s, seen.situation()),
+                                seen.onlyKeyByKey(), report -> mayFork(seen, report)),
+                        seen.endpoints(), primaries);
+            }
+            case Step.Adopt s -> adopt(s, seen);
+            case Step.StopSlots s -> {
+                known.workers().stop(pod);
+                for (NodeId id : s.jobsOf()) {
+                    servers.cancelJobs(endpoint(seen, id));
+                }
+            }
+            case Step.DeleteSnapshot s -> kubernetes.deleteSnapshot(namespace, s.name());
+            case Step.SetSetting s -> noting(s.node(), seen, now, server -> servers.set(server, s.name(), s.value()));
+            case Step.SetSettings s ->
+                    forEach(s.settings(), set -> noting(set.node(), seen, now, server -> servers.set(server, set.name(), set.value())));
+            case Step.Handover s -> {
+                seen.cluster().failovers().begin(request.name(), s, now);
+                failOver(s, seen);
+            }
+            case Step.Replicate s -> noting(s.node(), seen, now, server -> servers.replicate(server, s.primary()));
+            case Step.LetGo s -> noting(s.node(), seen, now, servers::letGo);
+            case Step.CopyFunctions s ->
+                    forEach(s.libraries(), name -> servers.copyLibrary(endpoint(seen, s.from()), endpoint(seen, s.to()), name));
+            case Step.Meet s -> meet(s, seen);
+            case Step.MeetAll s -> {
+                for (Step.Meet meeting : s.meetings()) {
+                    meet(meeting, seen);
+                }
+            }
+            case Step.CordonNode _, Step.UncordonNode _, Step.DisownCordon _, Step.BeginPod _, Step.TellPod _, Step.EndPod _,
+                    Step.EvictPod _, Step.GiveUp _ -> throw new IllegalStateException("no way to carry out " + step);
         }
     }
 

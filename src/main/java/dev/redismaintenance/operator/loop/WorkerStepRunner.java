@@ -68,24 +68,23 @@ record WorkerStepRunner(Kubernetes kubernetes, StepRunner podSteps) {
     private Decision act(Reconciliation r, Decision.Act act, WorkerObservation seen) throws KubernetesException {
         NodeMaintenance resource = r.resource();
         Step step = act.step();
-        if (step instanceof Step.CordonNode) {
-            changeCordon(seen.situation(), Cordon::with);
-        } else if (step instanceof Step.UncordonNode) {
-            changeCordon(seen.situation(), Cordon::without);
-        } else if (step instanceof Step.DisownCordon) {
-            changeCordon(seen.situation(), Cordon::disownedBy);
-        } else if (step instanceof Step.BeginPod begin) {
-            kubernetes.createMaintenance(Children.make(resource, begin.pod(), begin.moves(), seen.all()));
-        } else if (step instanceof Step.TellPod tell) {
-            kubernetes.changeMaintenance(Children.told(Children.ofPod(tell.pod(), seen.children()), resource));
-        } else if (step instanceof Step.EndPod end) {
-            end(Children.ofPod(end.pod(), seen.children()), resource);
-        } else if (step instanceof Step.GiveUp g) {
-            String notes = EvictionNotes.with(
-                    resource, List.of(new Step.EvictPod(g.pod(), g.uid(), EvictionRecord.Purpose.GIVEN_UP)), r.now());
-            kubernetes.annotateMaintenance(resource, EvictionNotes.ANNOTATION, notes);
-        } else {
-            countSlots(r, step, seen);
+        switch (step) {
+            case Step.CordonNode _ -> changeCordon(seen.situation(), Cordon::with);
+            case Step.UncordonNode _ -> changeCordon(seen.situation(), Cordon::without);
+            case Step.DisownCordon _ -> changeCordon(seen.situation(), Cordon::disownedBy);
+            case Step.BeginPod begin ->
+                kubernetes.createMaintenance(Children.make(resource, begin.pod(), begin.moves(), seen.all()));
+            case Step.TellPod tell ->
+                kubernetes.changeMaintenance(Children.told(Children.ofPod(tell.pod(), seen.children()), resource));
+            case Step.EndPod end -> end(Children.ofPod(end.pod(), seen.children()), resource);
+            case Step.GiveUp g -> {
+                String notes = EvictionNotes.with(
+                        resource,
+                        List.of(new Step.EvictPod(g.pod(), g.uid(), EvictionRecord.Purpose.GIVEN_UP)),
+                        r.now());
+                kubernetes.annotateMaintenance(resource, EvictionNotes.ANNOTATION, notes);
+            }
+            default -> countSlots(r, step, seen);
         }
         r.memory().log().step(act);
         return act;

@@ -164,12 +164,11 @@ public final class RequestOrder {
     /** When the wait for a pod is over, the safety checks count the pod as down. */
     private boolean isAwaited(MaintenanceRequest m) {
         Whereabouts pod = drains.of(m.uid());
-        boolean inTime =
-                switch (pod.place()) {
-                    case HERE, ELSEWHERE -> true;
-                    case UNPLACED, SCALED_AWAY, DELETED -> pod.away().compareTo(SCHEDULING_TIME) < 0;
-                    case ARRIVING -> pod.away().compareTo(DrainPlanner.AWAY) < 0;
-                };
+        boolean inTime = switch (pod.place()) {
+            case HERE, ELSEWHERE -> true;
+            case UNPLACED, SCALED_AWAY, DELETED -> pod.away().compareTo(SCHEDULING_TIME) < 0;
+            case ARRIVING -> pod.away().compareTo(DrainPlanner.AWAY) < 0;
+        };
         return !pod.fails() && (inTime || !m.root().wants());
     }
 

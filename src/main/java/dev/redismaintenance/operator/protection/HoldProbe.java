@@ -57,13 +57,12 @@ record HoldProbe(ProtectionApi api, DrainSettings settings) {
                             : ProtectionReason.OutsideWebhookSelectors,
                     detail);
         }
-        ProtectionReason reason =
-                switch (api.webhookScope(namespace)) {
-                    case SELECTED -> ProtectionReason.WebhookUnreachable;
-                    case EXCLUDED -> ProtectionReason.OutsideWebhookSelectors;
-                    case UNDECIDED -> ProtectionReason.WebhookNotCalled;
-                    case NO_CONFIGURATION -> ProtectionReason.WebhookMissing;
-                };
+        ProtectionReason reason = switch (api.webhookScope(namespace)) {
+            case SELECTED -> ProtectionReason.WebhookUnreachable;
+            case EXCLUDED -> ProtectionReason.OutsideWebhookSelectors;
+            case UNDECIDED -> ProtectionReason.WebhookNotCalled;
+            case NO_CONFIGURATION -> ProtectionReason.WebhookMissing;
+        };
         return Judgement.of(
                 reason,
                 probe.answer() == EvictionProbe.Answer.NOT_HELD

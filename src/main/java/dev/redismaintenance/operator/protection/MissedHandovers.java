@@ -178,17 +178,14 @@ public final class MissedHandovers {
 
     private void publish(Stop stop, UnpreparedStop role) {
         PodFacts pod = stop.pod();
-        String what =
-                switch (role) {
-                    case PRIMARY ->
-                        "The primary " + pod.name()
-                                + " has stopped without a handover, so its shard may have lost writes. ";
-                    case LAST_COPY ->
-                        "Pod " + pod.name() + " has stopped with the last copy of its shard. Keep its volume. ";
-                    default ->
-                        "Pod " + pod.name()
-                                + " has stopped without a handover. No other server tells whether it was a primary. ";
-                };
+        String what = switch (role) {
+            case PRIMARY ->
+                "The primary " + pod.name() + " has stopped without a handover, so its shard may have lost writes. ";
+            case LAST_COPY -> "Pod " + pod.name() + " has stopped with the last copy of its shard. Keep its volume. ";
+            default ->
+                "Pod " + pod.name()
+                        + " has stopped without a handover. No other server tells whether it was a primary. ";
+        };
         String cause = pod.leave().request().isPresent()
                 ? "The webhook was holding it. Unless it has crashed or was deleted, a call of the webhook has failed; "
                         + "automatic.webhook.failurePolicy=Fail prevents that."

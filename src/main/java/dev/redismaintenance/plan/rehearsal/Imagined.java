@@ -42,58 +42,42 @@ final class Imagined {
     }
 
     private Situation after(Step step) {
-        // the switch over a sealed type is not in Java 17
-        if (step instanceof Step.TakeSnapshot) {
-            return s.with(Optional.of(new Recorded(SNAPSHOT, s.toRecord(request), List.of(), true, Optional.empty(), List.of(), List.of(),
-                    false, Admission.sole(s.pod().flatMap(PodFacts::kubernetesNode)))));
-        } else if (step instanceof Step.WriteMark w) {
-            return marked(Optional.of(w.mark()));
-        } else if (step instanceof Step.RemoveMark) {
-            return marked(Optional.empty());
-        } else if (step instanceof Step.DeleteSnapshot d) {
-            return s.with(s.recorded().filter(r -> r.superseded().filter(d.name()::equals).isPresent()).map(Recorded::withoutSuperseded));
-        } else if (step instanceof Step.LeaveRecord) {
-            return s.with(Optional.empty());
-        } else if (step instanceof Step.RecordLoan l) {
-            return s.with(s.recorded().map(r -> r.with(l.loan())));
-        } else if (step instanceof Step.RecordTransfers t) {
-            return s.with(s.recorded().map(r -> r.with(t.transfers())));
-        } else if (step instanceof Step.RecordSuccessor r) {
-            return s.with(s.recorded().map(was -> was.succeededBy(r.successor())));
-        } else if (step instanceof Step.Forget f) {
-            return s.with(s.view().without(f.dead()));
-        } else if (step instanceof Step.SetSetting c) {
-            return s.with(s.view().withReport(c.node(), r -> r.with(c.name(), c.value())));
-        } else if (step instanceof Step.SetSettings p) {
-            ClusterView view = s.view();
-            for (Step.SetSetting c : p.settings()) {
-                view = view.withReport(c.node(), r -> r.with(c.name(), c.value()));
+        return switch (step) {
+            case Step.TakeSnapshot _ ->
+                    s.with(Optional.of(new Recorded(SNAPSHOT, s.toRecord(request), List.of(), true, Optional.empty(), List.of(), List.of(),
+                            false, Admission.sole(s.pod().flatMap(PodFacts::kubernetesNode)))));
+            case Step.WriteMark w -> marked(Optional.of(w.mark()));
+            case Step.RemoveMark _ -> marked(Optional.empty());
+            case Step.DeleteSnapshot d ->
+                    s.with(s.recorded().filter(r -> r.superseded().filter(d.name()::equals).isPresent()).map(Recorded::withoutSuperseded));
+            case Step.LeaveRecord _ -> s.with(Optional.empty());
+            case Step.RecordLoan l -> s.with(s.recorded().map(r -> r.with(l.loan())));
+            case Step.RecordTransfers t -> s.with(s.recorded().map(r -> r.with(t.transfers())));
+            case Step.RecordSuccessor r -> s.with(s.recorded().map(was -> was.succeededBy(r.successor())));
+            case Step.Forget f -> s.with(s.view().without(f.dead()));
+            case Step.SetSetting c -> s.with(s.view().withReport(c.node(), r -> r.with(c.name(), c.value())));
+            case Step.SetSettings p -> {
+                ClusterView view = s.view();
+                for (Step.SetSetting c : p.settings()) {
+                    view = view.withReport(c.node(), r -> r.with(c.name(), c.value()));
+                }
+                yield s.with(view);
             }
-            return s.with(view);
-        } else if (step instanceof Step.Handover h) {
-            return changed(s.view().afterHandover(h.from(), h.to()), h.from());
-        } else if (step instanceof Step.Replicate r) {
-            return changed(s.view().afterReplicate(r.node(), Optional.of(r.primary())), r.node());
-        } else if (step instanceof Step.LetGo l) {
-            return letGo(l.node());
-        } else if (step instanceof Step.CopyFunctions c) {
-            return s.with(s.view().withReport(c.to(), r -> withLibraries(r, c)));
-        } else if (step instanceof Step.MoveSlots m) {
-            return moved(m.transfers());
-        } else if (step instanceof Step.Adopt a) {
-            return s.with(Redescribed.of(s.view(), s.view().afterMoves(a.transfers())));
-        } else if (step instanceof Step.Meet m) {
-            return changed(s.view().withReport(m.node(), r -> r.at(m.host())), m.node());
-        } else if (step instanceof Step.MeetAll all) {
-            return s.with(met(all.meetings()));
-        } else if (step instanceof Step.StopSlots) {
-            return s.with(new SlotsSeen(Optional.empty(), s.slots().counted(), Optional.empty(), s.slots().left()));
-        }
-        if (step instanceof Step.CountSlots || step instanceof Step.RecordSnapshot) {
+            case Step.Handover h -> changed(s.view().afterHandover(h.from(), h.to()), h.from());
+            case Step.Replicate r -> changed(s.view().afterReplicate(r.node(), Optional.of(r.primary())), r.node());
+            case Step.LetGo l -> letGo(l.node());
+            case Step.CopyFunctions c -> s.with(s.view().withReport(c.to(), r -> withLibraries(r, c)));
+            case Step.MoveSlots m -> moved(m.transfers());
+            case Step.Adopt a -> s.with(Redescribed.of(s.view(), s.view().afterMoves(a.transfers())));
+            case Step.Meet m -> changed(s.view().withReport(m.node(), r -> r.at(m.host())), m.node());
+            case Step.MeetAll all -> s.with(met(all.meetings()));
+            case Step.StopSlots _ -> s.with(new SlotsSeen(Optional.empty(), s.slots().counted(), Optional.empty(), s.slots().left()));
             // counting is carried out in truth: it only reads
-            return s;
-        }
-        throw new IllegalStateException("nobody has thought of what comes of " + step);
+            case Step.CountSlots _, Step.RecordSnapshot _ -> s;
+            case Step.UpdateRecord _, Step.CordonNode _, Step.UncordonNode _, Step.DisownCordon _, Step.BeginPod _, Step.TellPod _,
+                    Step.EndPod _, Step.EvictPod _, Step.GiveUp _ ->
+                    throw new IllegalStateException("nobody has thought of what comes of " + step);
+        };
     }
 
     private ClusterView met(List<Step.Meet> meetings) {

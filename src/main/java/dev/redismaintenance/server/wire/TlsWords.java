@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** What does a TLS failure mean, in words for the person who wrote the connection settings? The texts matched are those of Java 17. */
+/** What does a TLS failure mean, in words for the person who wrote the connection settings? The texts matched are those of Java 25. */
 final class TlsWords {
     private static final Pattern ALERT = Pattern.compile("Received fatal alert: (\\w+)");
 

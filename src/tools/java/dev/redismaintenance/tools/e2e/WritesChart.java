@@ -12,7 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
-import org.knowm.xchart.VectorGraphicsEncoder;
+import org.knowm.xchart.ChartEncoder;
 import org.knowm.xchart.XYChart;
 import org.knowm.xchart.XYSeries;
 import org.knowm.xchart.style.Styler;
@@ -42,7 +42,7 @@ final class WritesChart {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         XYChart chart = chart(comparison);
         try {
-            VectorGraphicsEncoder.saveVectorGraphic(chart, bytes, VectorGraphicsEncoder.VectorGraphicsFormat.SVG);
+            ChartEncoder.saveChart(chart, bytes, "svg");
         } catch (InternalError | LinkageError e) {
             throw new IOException(
                     "Java cannot draw text. Install fontconfig and a font, such as fonts-dejavu-core.", e);
