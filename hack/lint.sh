@@ -20,8 +20,9 @@ for package in api code comp file main model parser processing tree util; do exp
 for package in code comp; do exports+=("-J--add-opens=jdk.compiler/com.sun.tools.javac.$package=ALL-UNNAMED"); done
 out=$(mktemp -d); trap 'rm -rf "$out"' EXIT
 echo "lint: ${#new[@]} files"
-# Off: forms of Javadoc, timers that run until their process ends, String.split (the alternative is another library), and what only tests do.
-off=(MissingSummary FutureReturnValueIgnored StringSplitter UnnecessaryAsync ArrayRecordComponent EnumOrdinal)
+# Off: forms of Javadoc, timers that run until their process ends, String.split (the alternative is another library), what only tests do,
+# and named templates of several lines.
+off=(MissingSummary FutureReturnValueIgnored StringSplitter UnnecessaryAsync ArrayRecordComponent EnumOrdinal InlineFormatString)
 javac "${exports[@]}" -J-Xmx1g --release 25 -parameters -proc:none -Werror -XDcompilePolicy=simple --should-stop=ifError=FLOW -Xmaxwarns 1000 \
   -processorpath "$(cat target/lint.tool)" "-Xplugin:ErrorProne $(printf -- '-Xep:%s:OFF ' "${off[@]}")" \
   -classpath "target/classes:target/test-classes:$(cat target/lint.classpath)" -d "$out" "${new[@]}"

@@ -5,6 +5,7 @@ import dev.redismaintenance.cluster.node.NodeReport;
 import dev.redismaintenance.cluster.node.Setting;
 import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.Member;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -48,7 +49,7 @@ final class StepCommands {
                                 .filter(command -> needed.contains(command) || !OF_SOME_STEPS.contains(command))
                                 .toList()));
         lacking.values().removeIf(List::isEmpty);
-        return lacking;
+        return Collections.unmodifiableMap(lacking);
     }
 
     private static Set<String> of(Step step, ClusterView view) {

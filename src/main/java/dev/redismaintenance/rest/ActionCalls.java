@@ -187,7 +187,7 @@ final class ActionCalls {
                 .distinct()
                 .filter(pod -> call.cluster().uid(pod).isPresent())
                 .map(pod -> Node.of(call.cluster().uid(pod).orElseThrow(), pod, all))
-                .sorted(Comparator.comparing(Node::uid))
+                .sorted(Comparator.comparingInt(Node::uid))
                 .flatMap(node -> node.actions().stream())
                 .toList();
     }

@@ -61,7 +61,7 @@ final class ClusterCalls {
                             pod,
                             overview.view().ofPod(pod.name()),
                             holder(all, pod)))
-                    .sorted(Comparator.comparing(NodeView::uid))
+                    .sorted(Comparator.comparingInt(NodeView::uid))
                     .toList();
             return new ClusterState(nodes, overview);
         } catch (KubernetesException e) {

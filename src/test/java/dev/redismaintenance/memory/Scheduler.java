@@ -277,7 +277,7 @@ public final class Scheduler {
         return eligibleMachines(pod)
                 .filter(machine -> fits.getOrDefault(pod, machine).equals(machine))
                 .min(Comparator.comparing((String machine) -> repels(machine, pod))
-                        .thenComparing(this::podsOn)
+                        .thenComparingLong(this::podsOn)
                         .thenComparing(machine -> machine));
     }
 

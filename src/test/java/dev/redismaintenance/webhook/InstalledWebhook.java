@@ -225,7 +225,7 @@ public final class InstalledWebhook implements AutoCloseable {
 
     /** Takes the pod out of the Service, as Kubernetes does with one that terminates. */
     void removeEndpoint(Webhook webhook) {
-        proxy.endpoints.remove(ports.get(webhook));
+        proxy.endpoints.remove(/* element */ ports.get(webhook));
     }
 
     public void stop(Webhook webhook) {

@@ -25,7 +25,7 @@ record SecretFiles(PodSpec pod, Container container) {
         // the innermost mount hides the others, whatever its volume is
         Optional<VolumeMount> innermost = container.getVolumeMounts().stream()
                 .filter(mount -> startsWith(path, segments(mount.getMountPath())))
-                .max(Comparator.comparing(
+                .max(Comparator.comparingInt(
                         mount -> segments(mount.getMountPath()).size()));
         return innermost.filter(mount -> segments(mount.getSubPathExpr()).isEmpty()).stream()
                 .flatMap(mount -> pod.getVolumes().stream()

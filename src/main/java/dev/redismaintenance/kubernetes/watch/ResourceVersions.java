@@ -6,7 +6,7 @@ import java.util.Comparator;
 final class ResourceVersions {
 
     private static final Comparator<String> BY_NUMBER =
-            Comparator.comparing(String::length).thenComparing(Comparator.naturalOrder());
+            Comparator.comparingInt(String::length).thenComparing(Comparator.naturalOrder());
 
     private ResourceVersions() {}
 

@@ -36,7 +36,7 @@ public final class AdmissionChecks {
         CompletableFuture<AdmissionResponse> own = new CompletableFuture<>();
         CompletableFuture<AdmissionResponse> shared =
                 underWay.merge(request, own, (other, next) -> other.isDone() ? next : other);
-        if (shared != own) {
+        if (!shared.equals(own)) {
             return shared;
         }
         executor.execute(() -> {

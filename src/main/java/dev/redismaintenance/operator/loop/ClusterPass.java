@@ -99,7 +99,7 @@ record ClusterPass(
                                 wishes::add, () -> result.wake(r.namespace().itemOf(pod)));
             }
         }
-        return wishes;
+        return List.copyOf(wishes);
     }
 
     private Optional<Wish> observePod(Reconciliation r, Observer.Round round, PassResult result)

@@ -32,9 +32,9 @@ final class ClusterPlanner {
             .thenComparing(w -> DeletionPlanner.of(w.situation())
                     .filter(DeletionPlanner::isPrimary)
                     .isEmpty())
-            .thenComparing(w -> -w.deferrals())
+            .thenComparingInt(w -> -w.deferrals())
             .thenComparing(w -> !w.situation().begun())
-            .thenComparing(
+            .thenComparingLong(
                     w -> w.situation().peers().stream().filter(Peer::earlier).count());
 
     /** Reports come before any step can outdate them. The step that reaches furthest gets the newest observation, and ends are last. */

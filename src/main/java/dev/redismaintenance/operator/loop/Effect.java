@@ -94,18 +94,14 @@ record Effect(Kind kind, String request, Set<String> pods, boolean grants) {
 
     /** Every node of the step counts, because a pod whose eviction was just admitted must get no data. */
     static Stream<NodeId> nodes(Step step) {
-        if (step instanceof Step.Handover handover) {
-            return Stream.of(handover.to(), handover.from());
-        } else if (step instanceof Step.Replicate replicate) {
-            return Stream.of(replicate.node(), replicate.primary());
-        } else if (step instanceof Step.LetGo letGo) {
-            return Stream.of(letGo.node());
-        } else if (step instanceof Step.RecordLoan loan) {
-            return Stream.of(loan.loan().spare());
-        } else if (step instanceof Step.MoveSlots move) {
-            return move.transfers().stream().flatMap(transfer -> Stream.of(transfer.to(), transfer.from()));
-        }
-        return Stream.empty();
+return switch (step) {
+case Step.Handover handover -> Stream.of(handover.to(), handover.from());
+case Step.Replicate replicate -> Stream.of(replicate.node(), replicate.primary());
+case Step.LetGo letGo -> Stream.of(letGo.node());
+case Step.RecordLoan loan -> Stream.of(loan.loan().spare());
+case Step.MoveSlots move -> move.transfers().stream().flatMap(transfer -> Stream.of(transfer.to(), transfer.from()));
+default -> Stream.empty();
+};
     }
 
     /** The copies of the own shard always count, because the safety checks rely on them. */

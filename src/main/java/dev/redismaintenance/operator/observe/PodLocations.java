@@ -17,6 +17,7 @@ import dev.redismaintenance.plan.machine.EvictionSettings;
 import dev.redismaintenance.plan.machine.PodLocation;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -62,7 +63,7 @@ public final class PodLocations {
                                         : kubernetes.standstill(namespace, pod.name())));
             }
         }
-        return locations;
+        return Collections.unmodifiableMap(locations);
     }
 
     /** A pod that was recreated under another name is known only by its mark, so it is read in a second step. */

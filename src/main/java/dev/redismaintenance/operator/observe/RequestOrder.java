@@ -107,7 +107,7 @@ public final class RequestOrder {
 
     /** The request of a worker's pod is as old as that of the worker. */
     private boolean isEarlier(MaintenanceRequest other, MaintenanceRequest own) {
-        return Comparator.comparing(this::rank)
+        return Comparator.comparingInt(this::rank)
                                 .thenComparing(MaintenanceRequest::root, MaintenanceRequest.OLDEST_FIRST)
                                 .thenComparing(amongSiblings())
                                 .compare(other, own)
@@ -130,7 +130,7 @@ public final class RequestOrder {
     private Comparator<MaintenanceRequest> amongSiblings() {
         return Comparator.comparing((MaintenanceRequest m) -> !m.returns())
                 .thenComparing(m -> m.returns() && records.movedSlots(m))
-                .thenComparing(
+                .thenComparingInt(
                         m -> m.returns() ? -m.origin().turn() : m.origin().turn())
                 .thenComparing(MaintenanceRequest::uid);
     }

@@ -215,7 +215,7 @@ public record MaintenanceRequest(
     public List<MaintenanceRequest> parts(List<MaintenanceRequest> all) {
         return all.stream()
                 .filter(part -> part.isPartOf(this))
-                .sorted(Comparator.comparing(
+                .sorted(Comparator.comparingInt(
                                 (MaintenanceRequest part) -> part.origin().turn())
                         .thenComparing(MaintenanceRequest::name))
                 .toList();

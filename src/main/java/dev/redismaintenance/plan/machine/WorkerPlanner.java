@@ -221,7 +221,7 @@ public final class WorkerPlanner {
         List<Decision> all = Stream.of(
                         underWay, troubled().stream(), s.ahead().stream().flatMap(this::advance))
                 .flatMap(some -> some)
-                .sorted(Comparator.comparing(WorkerPlanner::rank))
+                .sorted(Comparator.comparingInt(WorkerPlanner::rank))
                 .toList();
         if (!s.automatic() && !s.begun()) {
             // a count may still show that a pod is refused
@@ -276,7 +276,7 @@ public final class WorkerPlanner {
                 .or(() -> s.ahead().stream()
                         .flatMap(cluster -> stop(cluster.rehearsal()).stream())
                         .min(Comparator.comparing((Decision d) -> !(d instanceof Decision.Refuse))
-                                .thenComparing(WorkerPlanner::rank)));
+                                .thenComparingInt(WorkerPlanner::rank)));
     }
 
     private Optional<Decision> underWay(WorkerPod p, boolean dryRun) {

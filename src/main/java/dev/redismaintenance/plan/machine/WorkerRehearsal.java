@@ -47,9 +47,9 @@ public record WorkerRehearsal(List<One> parts, boolean moveTogether) {
             Step.Kind.Meet,
             Step.Kind.MeetAll,
             Step.Kind.Handover);
-    static final Comparator<WorkerRehearsal> BETTER = Comparator.comparing(WorkerRehearsal::arriving)
-            .thenComparing(WorkerRehearsal::leastSurvived)
-            .thenComparing(Comparator.comparing(WorkerRehearsal::bytes).reversed());
+    static final Comparator<WorkerRehearsal> BETTER = Comparator.comparingLong(WorkerRehearsal::arriving)
+            .thenComparingInt(WorkerRehearsal::leastSurvived)
+            .thenComparing(Comparator.comparingLong(WorkerRehearsal::bytes).reversed());
 
     /** The facts and the request of one node. */
     public record Candidate(Situation situation, Request request) {
@@ -135,10 +135,10 @@ public record WorkerRehearsal(List<One> parts, boolean moveTogether) {
 
     public static WorkerRehearsal of(List<Candidate> candidates) {
         Comparator<Candidate> byName = Comparator.comparing(c -> c.request().podName());
-        Comparator<Candidate> replicasFirst = Comparator.comparing(Candidate::urgency)
+        Comparator<Candidate> replicasFirst = Comparator.comparingInt(Candidate::urgency)
                 .thenComparing(c -> !c.replica())
                 .thenComparing(byName);
-        Comparator<Candidate> primariesFirst = Comparator.comparing(Candidate::urgency)
+        Comparator<Candidate> primariesFirst = Comparator.comparingInt(Candidate::urgency)
                 .thenComparing(c -> c.situation().target().filter(Member::voter).isEmpty())
                 .thenComparing(Candidate::replica)
                 .thenComparing(byName);
@@ -154,7 +154,7 @@ public record WorkerRehearsal(List<One> parts, boolean moveTogether) {
                 .filter(One::quick)
                 .map(One::pod)
                 .collect(Collectors.toSet());
-        Comparator<Candidate> quickFirst = Comparator.comparing(Candidate::urgency)
+        Comparator<Candidate> quickFirst = Comparator.comparingInt(Candidate::urgency)
                 .thenComparing(c -> !quick.contains(c.request().podName()));
         return best(Stream.of(
                 inOrder(byPrimaries.stream().sorted(quickFirst).toList()),

@@ -129,8 +129,8 @@ public final class PlacementRepair {
         return atRisk(view).stream()
                 .flatMap(primary -> changes(view, primary)
                         .filter(change -> change.risks() < before)
-                        .min(Comparator.comparing(Change::risks)
-                                .thenComparing(change -> change.attachments().size()))
+                        .min(Comparator.comparingInt(Change::risks)
+                                .thenComparingInt(change -> change.attachments().size()))
                         .stream())
                 .findFirst();
     }

@@ -201,7 +201,7 @@ class OperatorMemoryTest {
     }
 
     private static boolean isProduct(Class<?> type) {
-        return !type.isEnum() && type.getProtectionDomain() == MaintenanceLoop.class.getProtectionDomain();
+        return !type.isEnum() && type.getProtectionDomain().equals(MaintenanceLoop.class.getProtectionDomain());
     }
 
     private static Object read(Field field, Object owner) {

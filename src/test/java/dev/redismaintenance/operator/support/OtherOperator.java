@@ -132,7 +132,7 @@ public final class OtherOperator implements AutoCloseable {
                     pod,
                     ordinal % shards,
                     own.get(0),
-                    rows.stream().filter(row -> row != own).toList(),
+                    rows.stream().filter(row -> !row.equals(own)).toList(),
                     own));
         } catch (JedisException | IllegalStateException e) {
             return Optional.empty();
@@ -201,7 +201,7 @@ public final class OtherOperator implements AutoCloseable {
     }
 
     private void refill(List<Seen> all, Seen empty) throws IOException, InterruptedException {
-        Seen most = all.stream().max(Comparator.comparing(Seen::slots)).orElseThrow();
+        Seen most = all.stream().max(Comparator.comparingInt(Seen::slots)).orElseThrow();
         if (image.equals("valkey:9.1")) {
             String range = most.own().stream()
                     .skip(8)

@@ -176,7 +176,7 @@ record HoldSteps(HoldCluster cluster, MaintenanceHistory history) {
         Map<String, List<Pod>> byWorker =
                 pods.stream().collect(Collectors.groupingBy(pod -> pod.getSpec().getNodeName()));
         List<Pod> primaries = byWorker.values().stream()
-                .sorted(Comparator.comparing(List::size))
+                .sorted(Comparator.comparingInt(List::size))
                 .map(there -> there.get(0))
                 .toList();
         Pod spare = pods.stream()

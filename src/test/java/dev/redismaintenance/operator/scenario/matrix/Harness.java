@@ -69,7 +69,7 @@ final class Harness implements AutoCloseable {
     private Control.Result control(Control control, Path directory) {
         CompletableFuture<Control.Result> own = new CompletableFuture<>();
         CompletableFuture<Control.Result> shared = controls.computeIfAbsent(control, c -> own);
-        if (shared == own) {
+        if (shared.equals(own)) {
             controlRuns.incrementAndGet();
             own.completeAsync(
                     () -> {

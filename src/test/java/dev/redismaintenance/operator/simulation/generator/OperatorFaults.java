@@ -50,7 +50,7 @@ record OperatorFaults(Run run, Dice dice) {
                 .toList());
         return run.begin("an operator pod is killed, and its successors after " + lives + " calls")
                 .then(Activity.once(() -> {
-                    run.namespace.lives(() -> new CallCounter(lives.isEmpty() ? 0 : lives.remove(0)));
+                    run.namespace.lives(() -> new CallCounter(lives.isEmpty() ? 0 : lives.removeFirst()));
                     run.namespace.operators.kill(0);
                     run.operatorIsHindered();
                 }));

@@ -131,7 +131,7 @@ final class TrueCluster {
                 .max(Comparator.comparing((Integer shard) ->
                                 shardOf.getOrDefault(primary, SPARE).equals(shard)
                                         && slots.intersects(slotsOf.get(shard)))
-                        .thenComparing(shard ->
+                        .thenComparingInt(shard ->
                                 slots.count() - slots.minus(slotsOf.get(shard)).count()))
                 .orElseThrow();
     }
