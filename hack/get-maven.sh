@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
-# Unpacks the Maven that the build needs, and prints the folder of its mvn. An older Maven downloads it, with the user's mirrors.
-#   PATH=$(hack/get-maven.sh):$PATH
+# Unpacks the Maven that the build needs, and prints the folder of its mvn. Any other Maven downloads it, with the user's mirrors.
+#   PATH=$(hack/get-maven.sh [VERSION]):$PATH
 set -euo pipefail
 . "$(dirname "${BASH_SOURCE[0]}")/common.sh"
-version=3.10.3
+version=${1:-3.10.3}
 out=$cache/maven
 command -v mvn >/dev/null || die "mvn is missing: install any version of Maven first"
 
