@@ -29,12 +29,3 @@ at_least() { [ "$(printf '%s\n' "$1" "$2" | sort -V | head -1)" = "$2" ]; }
 
 # project_version : prints the version in pom.xml, which is the source of every other one.
 project_version() { sed -n 's|^  <version>\(.*\)</version>|\1|p' "$(dirname "${BASH_SOURCE[0]}")/../pom.xml"; }
-
-# with_earlier_maven COMMAND... : runs the build of an earlier version with the Maven of its time.
-# Maven 3.9 and 3.10 leave commons-compress out of the Quarkus build of 498532b, which then fails (measured).
-with_earlier_maven() {
-  local bin
-  bin=$("$scripts_dir/get-maven.sh" 3.8.9) || return
-  PATH=$bin:$PATH "$@"
-}
-scripts_dir=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)

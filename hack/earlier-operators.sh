@@ -2,7 +2,7 @@
 # Builds the operators of earlier versions from the git history, into the cache where SideBySideIT looks for them.
 # The cache keeps them, because their commits never change.
 set -euo pipefail
-here=$(dirname "${BASH_SOURCE[0]}")
+here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 . "$here/common.sh"
 out=$cache/earlier-operators
 read -ra mvn <<<"${MVN:-mvn -B}"
@@ -21,7 +21,7 @@ for commit in 498532b e41ebef5 76956e47 ba9cb2e7; do
   rm -rf "$source"
   mkdir "$source"
   git -C "$here/.." archive "$commit" | tar -x -C "$source"
-  (cd "$source" && with_earlier_maven "${mvn[@]}" -q -Dmaven.test.skip=true package >&2 9>&-)
+  (cd "$source" && "$here/with-earlier-maven.sh" "${mvn[@]}" -q -Dmaven.test.skip=true package >&2 9>&-)
   mv "$source/target/quarkus-app" "$out/$commit"
   rm -rf "$source"
 done
