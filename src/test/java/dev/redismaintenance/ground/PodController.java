@@ -136,7 +136,8 @@ public final class PodController implements AutoCloseable {
                 .filter(n -> !Boolean.TRUE.equals(n.getSpec().getUnschedulable()))
                 .map(n -> n.getMetadata().getName())
                 .filter(node -> podsOn(all, node) < perMachine)
-                .min(Comparator.comparingLong((String node) -> podsOn(all, node)).thenComparing(node -> node));
+                .min(Comparator.comparingLong((String node) -> podsOn(all, node))
+                        .thenComparing(node -> node));
     }
 
     private static long podsOn(List<Pod> all, String node) {

@@ -94,14 +94,15 @@ record Effect(Kind kind, String request, Set<String> pods, boolean grants) {
 
     /** Every node of the step counts, because a pod whose eviction was just admitted must get no data. */
     static Stream<NodeId> nodes(Step step) {
-return switch (step) {
-case Step.Handover handover -> Stream.of(handover.to(), handover.from());
-case Step.Replicate replicate -> Stream.of(replicate.node(), replicate.primary());
-case Step.LetGo letGo -> Stream.of(letGo.node());
-case Step.RecordLoan loan -> Stream.of(loan.loan().spare());
-case Step.MoveSlots move -> move.transfers().stream().flatMap(transfer -> Stream.of(transfer.to(), transfer.from()));
-default -> Stream.empty();
-};
+        return switch (step) {
+            case Step.Handover handover -> Stream.of(handover.to(), handover.from());
+            case Step.Replicate replicate -> Stream.of(replicate.node(), replicate.primary());
+            case Step.LetGo letGo -> Stream.of(letGo.node());
+            case Step.RecordLoan loan -> Stream.of(loan.loan().spare());
+            case Step.MoveSlots move ->
+                move.transfers().stream().flatMap(transfer -> Stream.of(transfer.to(), transfer.from()));
+            default -> Stream.empty();
+        };
     }
 
     /** The copies of the own shard always count, because the safety checks rely on them. */

@@ -203,8 +203,7 @@ public final class RequestOrder {
         boolean needed =
                 ordinary && waiting.stream().anyMatch(other -> other.effective().isStalledBy(Reason.ReplicaAway));
         return automatic.stream()
-                .filter(other -> !awaitsReturn(other)
-                        && losesTurn(m, demand, demand(other).orElseThrow().signal()))
+                .filter(other -> !awaitsReturn(other) && losesTurn(m, demand, other))
                 .findFirst()
                 .map(other ->
                         "no pod was evicted from it, and " + isWaiting(other) + ". This one gets another turn later")
@@ -214,12 +213,21 @@ public final class RequestOrder {
     }
 
     /** Each fruitless turn doubles the next one, and a paused drain gives way at once only the first time. So two tools come to an end. */
-    private boolean losesTurn(MaintenanceRequest m, Demand demand, Signal waiting) {
+    private boolean losesTurn(MaintenanceRequest m, Demand demand, MaintenanceRequest other) {
+        Signal waiting = demand(other).orElseThrow().signal();
+        int doublings = other.isUpdate() && outlastsEviction(m) ? 0 : Math.min(demand.fruitless(), MOST_DOUBLINGS);
         boolean unused = (demand.signal() == Signal.PAUSE && demand.fruitless() == 0)
-                || demand.quiet().compareTo(TURN.multipliedBy(1L << Math.min(demand.fruitless(), MOST_DOUBLINGS))) >= 0;
+                || demand.quiet().compareTo(TURN.multipliedBy(1L << doublings)) >= 0;
         boolean comesBack =
                 demand.signal() == Signal.EVICTION && demand.silence().compareTo(EVICTION_PAUSE) < 0 && !waits(m);
         return unused && (waiting == Signal.REQUEST || (waiting == Signal.EVICTION && !comesBack));
+    }
+
+    /** The webhook has admitted the eviction, so a budget has refused it. A longer turn would not help, and no budget holds an update. */
+    private boolean outlastsEviction(MaintenanceRequest m) {
+        return Optional.ofNullable(pods.get(m.pod()))
+                .flatMap(pod -> pod.leave().admitted())
+                .isPresent();
     }
 
     /** An update could not use the turn while its last pod does not serve again. */

@@ -221,7 +221,10 @@ public final class WorkerPlanner {
         List<Decision> all = Stream.of(
                         underWay, troubled().stream(), s.ahead().stream().flatMap(this::advance))
                 .flatMap(some -> some)
-                .sorted(Comparator.comparingInt(WorkerPlanner::rank))
+                // of the refusals of several clusters, a lost replica is told first: its shard has a single copy until
+                // a person acts
+                .sorted(Comparator.comparingInt(WorkerPlanner::rank)
+                        .thenComparing(d -> d.reason() != Reason.ReplicaNotJoined))
                 .toList();
         if (!s.automatic() && !s.begun()) {
             // a count may still show that a pod is refused

@@ -209,6 +209,8 @@ public final class Succession {
         boolean movedByOperator = s.lent().contains(old) || s.lent().contains(node.id()) || recorded.slotsMoved()
                 || s.guests().intersects(shard()) || recorded.placement().afterwards().containsKey(node.id());
         return s.view().primaryOf(old)
+                // a replica that is down still names a primary that has failed over since
+                .flatMap(last -> last.voter() ? Optional.of(last) : s.ownerOfAll(recorded.placement().shardSlots(last.id())))
                 .filter(primary -> isEmpty(node) && !movedByOperator && !recorded.isNamed() && !shard().isEmpty())
                 .filter(primary -> primary.voter() && primary.reachable() && !primary.slots().intersects(shard()))
                 .map(primary -> Decisions.replicate(s, node.id(), primary.id(), s.awayWithoutTarget(), Set.of(node.id()),

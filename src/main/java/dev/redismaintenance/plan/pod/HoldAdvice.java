@@ -65,8 +65,10 @@ final class HoldAdvice {
             return new Decision.Refuse(decision.reason(), decision.message() + advice, decision.gates());
         }
         if (WAITS_FOR_SERVERS.contains(decision.reason()) && decision instanceof Decision.Wait) {
-            String advice =
-                    sentences(repair(decision.reason().hold() == Hold.SHARD), Optional.empty(), Optional.empty());
+            String advice = sentences(
+                    repair(decision.reason().hold() == Hold.SHARD).or(() -> pendingReplica(decision.reason())),
+                    Optional.empty(),
+                    Optional.empty());
             return new Decision.Wait(decision.reason(), decision.message() + advice, decision.gates());
         }
         return decision;
@@ -99,6 +101,19 @@ final class HoldAdvice {
                         .map(pod -> "Pod " + pod.name()
                                 + " is down. Bring its server back; this shows the cause: kubectl describe pod "
                                 + pod.name() + namespace));
+    }
+
+    /** A replica with a local volume cannot start on the worker that is being drained. */
+    private Optional<String> pendingReplica(Reason reason) {
+        Optional<String> cordoned = s.pod().filter(PodFacts::nodeClosed).flatMap(PodFacts::kubernetesNode);
+        return stopped.all().stream()
+                .filter(pod -> reason == Reason.WaitingForReplica
+                        && pod.kubernetesNode().isEmpty()
+                        && !pod.volumes().isEmpty())
+                .filter(pod -> s.pod().filter(pod::hasControllerOf).isPresent())
+                .findFirst()
+                .flatMap(pod -> cordoned.map(worker -> "Pod " + pod.name() + " is pending. If its volume is on worker "
+                        + worker + ", end the drain: kubectl uncordon " + worker));
     }
 
     /** A pod that is only starting needs no help, and a replica of another shard holds nothing up. */

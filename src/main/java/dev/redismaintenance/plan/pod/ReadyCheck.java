@@ -52,11 +52,16 @@ public final class ReadyCheck {
                 .map(down -> "pod " + down.name() + ". This shows why it is down: kubectl describe pod " + down.name()
                         + " -n " + down.reach().container().namespace())
                 .orElse("another server of the shard");
+        String uncordon = s.subject()
+                .machine()
+                .map(worker -> " (kubectl uncordon " + worker + ", if it is cordoned)")
+                .orElse("");
         return new Trouble(
                 Reason.LastCopy,
                 "pod " + pod
                         + " runs nowhere, and may belong to a shard of which no other server answers. Its volume may hold the last "
-                        + "copy, so keep it and its worker. Let this pod start again, or bring back " + repair);
+                        + "copy, so keep it and its worker. Let this pod start again" + uncordon + ", or bring back "
+                        + repair);
     }
 
     private static boolean hasLastCopyOnOldWorker(Situation s) {

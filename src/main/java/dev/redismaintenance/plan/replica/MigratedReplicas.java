@@ -47,10 +47,18 @@ public final class MigratedReplicas {
         s.loans().forEach(l -> others.add(l.spare()));
         return placement.positions().values().stream()
                 .filter(was -> !was.id().equals(placement.node()) && !others.contains(was.id()))
-                .filter(was -> belonged(was.id(), shard) || mayBeFormerPrimary(was))
+                .filter(was -> belonged(was.id(), shard) || wasPrimaryBefore(was) || mayBeFormerPrimary(was))
                 .sorted(Comparator.comparing(Position::id))
                 .flatMap(was -> moveBack(was).stream())
                 .findFirst();
+    }
+
+    /** The maintenance of a failed primary remembers its shard. */
+    private boolean wasPrimaryBefore(Position was) {
+        return placement.wasDown(was.id())
+                && Optional.ofNullable(placement.afterwards().get(was.id()))
+                        .filter(before -> before.slots().intersects(shard))
+                        .isPresent();
     }
 
     /** The others remember a failed primary without its shard. It counts for the node's shard if that had no other copy. */

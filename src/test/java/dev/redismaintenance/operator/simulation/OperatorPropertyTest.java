@@ -120,24 +120,18 @@ class OperatorPropertyTest {
             2_000_129L, // the returns of other shards went before the failover of a deleted primary
             2_000_431L, // a scale-down gave up behind the failover of another shard
             2_000_078L, // a deleted primary did not hand over while another shard was down
+            2_000_037L, // an eviction that a budget refused got ever longer turns before an update
+            2_000_052L, // a deleted primary followed the slots of its successor into another shard, and stayed there
+            2_000_192L, // the refusal of another cluster on the worker hid a lost replica
+            2_000_269L, // a moved replica lost its files after its new primary had failed over, and was sent back
+            2_000_278L, // a wait for a replica with a local volume did not name the uncordon
+            2_000_358L, // neither did the refusal for a last copy
             1_200_271L // a drain and an update asked in turns, and every second refusal named no cause
             );
 
     private static final List<KnownFault> KNOWN_FAULTS = List.of(
             // an update waits for a replica whose slots are away for a person's maintenance
             new KnownFault(980_542, Rule.SAFE_POD_GOES, "cache-3 is held for nothing"),
-            // an eviction that two budgets refuse and an update take turns
-            new KnownFault(2_000_037, Rule.SAFE_POD_GOES, "cache-2 is held for nothing"),
-            // a primary that was deleted by force ends in another shard
-            new KnownFault(2_000_052, Rule.OWNERS_LAYOUT_STAYS, "queue-2 is not where the owner has put it"),
-            // the refusal names only the obstacle of another cluster on the same worker
-            new KnownFault(2_000_192, Rule.HOLD_NAMES_WAY_OUT, "the hold of queue-2 does not say how to join"),
-            // an owner's CLUSTER REPLICATE is lost with the files on a hostPath
-            new KnownFault(2_000_269, Rule.OWNERS_LAYOUT_STAYS, "cache-0 is not where the owner has put it"),
-            // a primary waits for a pod whose volume is on the same drained worker
-            new KnownFault(2_000_278, Rule.HOLD_NAMES_WAY_OUT, "waiting for cache-2"),
-            // the refusal asks to let a pending pod start, and does not name the uncordon
-            new KnownFault(2_000_358, Rule.HOLD_NAMES_WAY_OUT, "pod cache-0 runs nowhere"),
             // a new operator pod cannot log in after the Secret has changed, so it holds the pod
             new KnownFault(940_194, Rule.SAFE_POD_GOES, "cache-6 is held for nothing"));
 

@@ -124,6 +124,10 @@ final class Administrator implements Oracle {
             // the simulated person has no further pod to add
             return Optional.of(cancel());
         }
+        if (cluster.volumes == Volumes.LOCAL
+                && message.contains("kubectl uncordon " + run.namespace.pods.machineOf(held.pod()))) {
+            return Optional.of(cancel());
+        }
         return message.contains("PodDisruptionBudget") ? removeBudgets() : Optional.empty();
     }
 
