@@ -201,7 +201,8 @@ public enum Reason {
             "Set it back, or delete it: the operator creates it again."),
     LastCopy(Hold.SHARD,
             "The server in the pod is down, and no other copy of its shard is alive. Its volume may hold the last copy of the data.",
-            "Bring this server or another node of its shard back. Keep the volume until then."),
+            "Bring this server or another node of its shard back; a pending pod may need its worker uncordoned. "
+                    + "Keep the volume until then."),
     PodNotFound(Hold.SHARD,
             "The pod does not exist in the namespace of the NodeMaintenance.",
             "Create the pod or scale up its StatefulSet. If the pod will not return, end without restoring."),
