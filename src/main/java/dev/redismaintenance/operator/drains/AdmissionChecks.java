@@ -30,13 +30,14 @@ public final class AdmissionChecks {
      * @param check gets its deadline, and returns the response. It must not throw
      * @param late the refusal if the check does not end in time
      */
+    @SuppressWarnings("ReferenceEquality") // The identity tells whether this request has started the check.
     CompletableFuture<AdmissionResponse> run(
             Disruption request, Duration patience, Function<Instant, AdmissionResponse> check, AdmissionResponse late) {
         Instant deadline = clock.instant().plus(patience);
         CompletableFuture<AdmissionResponse> own = new CompletableFuture<>();
         CompletableFuture<AdmissionResponse> shared =
                 underWay.merge(request, own, (other, next) -> other.isDone() ? next : other);
-        if (!shared.equals(own)) {
+        if (shared != own) {
             return shared;
         }
         executor.execute(() -> {

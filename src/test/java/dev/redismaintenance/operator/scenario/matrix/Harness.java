@@ -66,10 +66,11 @@ final class Harness implements AutoCloseable {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality") // The identity tells whether this call has to run the control.
     private Control.Result control(Control control, Path directory) {
         CompletableFuture<Control.Result> own = new CompletableFuture<>();
         CompletableFuture<Control.Result> shared = controls.computeIfAbsent(control, c -> own);
-        if (shared.equals(own)) {
+        if (shared == own) {
             controlRuns.incrementAndGet();
             own.completeAsync(
                     () -> {
