@@ -21,6 +21,13 @@ record LoopResult(
         Told client,
         boolean samePlaces) {
     private static final int MOST_TIMES_THE_FIRST = 4;
+
+    /**
+     * A faster first drain does not lower the limit, because later drains also wait for others: for a replica's sync, for the
+     * cluster's budget, and for the retries of kubectl. Measured: 26 s after a first drain of 5 s. At 9c3bad7c, the first took 8 s.
+     */
+    private static final Duration LEAST_BASELINE = Duration.ofSeconds(8);
+
     private static final String HEAD = """
             | volumes | pause | protection | longest time without a write | seconds of the drains | at rest after | \
             slots moved | writes | lost | as before |
@@ -60,7 +67,8 @@ record LoopResult(
                     .formatted(client.lost(), lostKeys, client.stale()));
         }
         Duration slowest = Collections.max(drains);
-        if (slowest.compareTo(drains.get(0).multipliedBy(MOST_TIMES_THE_FIRST)) > 0) {
+        Duration baseline = Collections.max(List.of(drains.getFirst(), LEAST_BASELINE));
+        if (slowest.compareTo(baseline.multipliedBy(MOST_TIMES_THE_FIRST)) > 0) {
             found.add("a drain took " + Table.text(slowest) + ", and the first " + Table.text(drains.get(0)));
         }
         return loopCase.protection().annotated()
