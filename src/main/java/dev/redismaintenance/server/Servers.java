@@ -3,6 +3,7 @@ package dev.redismaintenance.server;
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.client.ClientConnection;
 import dev.redismaintenance.cluster.node.NodeReport;
+import dev.redismaintenance.cluster.node.NodeRow;
 import dev.redismaintenance.cluster.node.Usage;
 import java.util.List;
 
@@ -27,6 +28,11 @@ public interface Servers {
         return Integer.toHexString(List.of(report.rows(), report.stateOk(), report.settings()).hashCode());
     }
 
+    /** Returns the server's {@code CLUSTER NODES}. */
+    default List<NodeRow> rows(Endpoint server) throws ServerException {
+        return report(server).rows();
+    }
+
     /** What this account may not do of what maintenance needs; nothing is run. */
     Denied denied(Endpoint server) throws ServerException;
 
@@ -45,7 +51,7 @@ public interface Servers {
     /** {@code CLUSTER FAILOVER} on a replica. The reply proves only that the server has begun. */
     void failover(Endpoint replica) throws ServerException;
 
-    /** {@code CLUSTER REPLICATE}. */
+    /** {@code CLUSTER REPLICATE}. A replica of another shard is emptied first, so that it cannot be elected before its copy. */
     void replicate(Endpoint node, NodeId primary) throws ServerException;
 
     /**

@@ -22,7 +22,8 @@ class CommandsDocTest {
             | `CLUSTER FAILOVER` | Pauses the writes of the shard. Can end blocking commands and sharded subscriptions on the old primary. \
             | Waits until the replica is in sync, so that the pause is short. |
             | `CLUSTER REPLICATE` | Replaces the node's keys and functions with those of the shard. \
-            | Sends it only to a replica or to a node without keys, and [protects the functions](../takeover.md#functions) of a spare. |
+            | Sends it only to a replica or to a node without keys, and [protects the functions](../takeover.md#functions) of a spare. \
+            A replica of another shard is detached first, so that it cannot be elected before its copy. |
             | `CLUSTER REPLICATE NO ONE`, `CLUSTER RESET SOFT` | Delete the replica's keys and functions; users and cached scripts stay. \
             After a reset the node knows no other. | Sends them only to a replica, restores the functions, and adds the node again. |
             | `CLUSTER MEET` | Joins two clusters if the address belongs to another one. | Checks the node ID at the address just before. |

@@ -37,9 +37,6 @@ import java.util.stream.Stream;
 public final class JedisServers implements Servers {
     private static final Command WHO_AM_I = Command.of("ACL", "WHOAMI");
     private static final Command NODES = Command.of("CLUSTER", "NODES");
-    private static final Command RELEASE = Command.of("CLUSTER", "REPLICATE", "NO", "ONE");
-    private static final Command RESET = Command.of("CLUSTER", "RESET", "SOFT");
-
     private static final Command CANCEL_IN_VALKEY = Command.of("CLUSTER", "CANCELSLOTMIGRATIONS");
 
     static final String UNKNOWN_NODE = "ERR Unknown node";
@@ -202,7 +199,7 @@ public final class JedisServers implements Servers {
 
     @Override
     public void replicate(Endpoint node, NodeId primary) throws ServerException {
-        order(node, Command.of("CLUSTER", "REPLICATE", primary.value()));
+        requireOk(node, ReplicaAttachment.replicate(primary), ReplicaAttachment.attach(exchange, node, rows(node), primary));
     }
 
     /**
@@ -218,19 +215,18 @@ public final class JedisServers implements Servers {
             }
             throw new ServerException(Kind.Refused, replica + " is a primary that owns slots, not a replica to let go");
         }
-        Reply reply = exchange.with(replica, List.of(RELEASE)).get(0);
+        Reply reply = exchange.with(replica, List.of(ReplicaAttachment.RELEASE)).get(0);
         // the answer of servers that know only CLUSTER REPLICATE <id>
         if (reply instanceof Reply.Failure failure && failure.text().startsWith("ERR wrong number of arguments")) {
-            order(replica, RESET);
+            order(replica, ReplicaAttachment.RESET);
         } else {
-            requireOk(replica, RELEASE, reply);
+            requireOk(replica, ReplicaAttachment.RELEASE, reply);
         }
     }
 
     @Override
     public void meet(Endpoint via, String host, int port, int busPort) throws ServerException {
-        order(via, busPort == port + NodeRow.BUS ? Command.of("CLUSTER", "MEET", host, String.valueOf(port))
-                : Command.of("CLUSTER", "MEET", host, String.valueOf(port), String.valueOf(busPort)));
+        order(via, ReplicaAttachment.meet(host, port, busPort));
     }
 
     @Override
@@ -315,7 +311,8 @@ public final class JedisServers implements Servers {
                 () -> ServerException.unreadable(server, new IllegalArgumentException("CLUSTER NODES has no line of the server itself")));
     }
 
-    private List<NodeRow> rows(Endpoint server) throws ServerException {
+    @Override
+    public List<NodeRow> rows(Endpoint server) throws ServerException {
         Reply reply = exchange.with(server, List.of(NODES)).get(0);
         if (reply instanceof Reply.Failure failure) {
             throw Refusals.of(server, NODES, failure);

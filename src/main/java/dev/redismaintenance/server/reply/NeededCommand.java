@@ -22,7 +22,8 @@ public enum NeededCommand {
     CLUSTER_FAILOVER("cluster|failover", "Fails over to a replica, and back.", "CLUSTER", "FAILOVER"),
     CLUSTER_REPLICATE("cluster|replicate", "Makes an empty node a replica, and removes the old replica from the shard.",
             "CLUSTER", "REPLICATE", "0000000000000000000000000000000000000000"),
-    CLUSTER_RESET("cluster|reset", "Removes a replica from its shard if the server has no CLUSTER REPLICATE NO ONE; never sent to a primary.",
+    CLUSTER_RESET("cluster|reset", "Removes a replica from its shard if the server has no CLUSTER REPLICATE NO ONE, also before it joins "
+            + "another shard; never sent to a primary.",
             "CLUSTER", "RESET", "SOFT"),
     CLUSTER_MEET("cluster|meet", "Adds a node again that was reset, and tells a node its new address.", "CLUSTER", "MEET", "127.0.0.1", "6379"),
     CLUSTER_FORGET("cluster|forget", "Removes the old ID of a node that lost its disk; never used for a node that runs.",
