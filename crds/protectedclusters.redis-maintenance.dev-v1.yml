@@ -94,6 +94,35 @@ spec:
                 description: "Reason of the condition that needs attention most. Absent\
                   \ if none does."
                 type: "string"
+              repair:
+                description: "The repair of the placement. Absent while the placement\
+                  \ needs none."
+                properties:
+                  message:
+                    description: "The same in a sentence, with the next step."
+                    type: "string"
+                  placement:
+                    description: "The value of the annotation that is in effect: keep,\
+                      \ failover or repair."
+                    type: "string"
+                  reason:
+                    description: "What the repair does or waits for, as one CamelCase\
+                      \ word."
+                    type: "string"
+                  steps:
+                    description: "The next ten steps. With placement keep, the operator\
+                      \ takes none of them."
+                    items:
+                      type: "string"
+                    type: "array"
+                  stepsLeft:
+                    description: "The number of all steps that are left."
+                    type: "integer"
+                required:
+                - "message"
+                - "placement"
+                - "reason"
+                type: "object"
               shards:
                 description: "Number of primaries with slots. Absent if no server\
                   \ has answered."

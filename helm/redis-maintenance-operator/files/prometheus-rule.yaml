@@ -69,6 +69,14 @@ spec:
           annotations:
             summary: "Cluster {{ $labels.namespace }}/{{ $labels.protected_cluster }} would hold the drain of one of its workers."
             runbook: docs/troubleshooting.md#clusternotdrainable
+        - alert: ClusterNotResilient
+          # a maintenance and an unreadable cluster have alerts of their own
+          expr: min by (namespace, protected_cluster) (redis_maintenance_cluster_resilient{reason!~"MaintenanceRunning|ClusterUnread"}) == 0
+          for: 30m
+          labels: { severity: warning }
+          annotations:
+            summary: "Cluster {{ $labels.namespace }}/{{ $labels.protected_cluster }} would not survive the failure of one worker or zone."
+            runbook: docs/troubleshooting.md#clusternotresilient
         - alert: HandoverMissed
           expr: max(increase(redis_maintenance_missed_handovers_total[30m])) > 0
           labels: { severity: warning }

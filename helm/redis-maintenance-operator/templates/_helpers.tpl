@@ -141,7 +141,7 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
 {{- if .Values.automatic.enabled }}
 - apiGroups: [redis-maintenance.dev]
   resources: [protectedclusters]
-  verbs: [list, watch, create, delete]
+  verbs: [list, watch, create, patch, delete]
 - apiGroups: [redis-maintenance.dev]
   resources: [protectedclusters/status]
   verbs: [update]

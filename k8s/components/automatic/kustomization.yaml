@@ -7,7 +7,7 @@ patches:
       - { op: add, path: /rules/-, value: { apiGroups: [apps], resources: [statefulsets], verbs: [list, watch] } }
       - op: add
         path: /rules/-
-        value: { apiGroups: [redis-maintenance.dev], resources: [protectedclusters], verbs: [list, watch, create, delete] }
+        value: { apiGroups: [redis-maintenance.dev], resources: [protectedclusters], verbs: [list, watch, create, patch, delete] }
       - { op: add, path: /rules/-, value: { apiGroups: [redis-maintenance.dev], resources: [protectedclusters/status], verbs: [update] } }
       - { op: add, path: /rules/-, value: { apiGroups: [policy], resources: [poddisruptionbudgets], verbs: [list] } }
   - target: { kind: Deployment, name: redis-maintenance-operator }

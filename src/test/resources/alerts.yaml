@@ -219,6 +219,22 @@ tests:
               summary: "Cluster shop/cache would hold the drain of one of its workers."
               runbook: docs/troubleshooting.md#clusternotdrainable
 
+  - name: a cluster that would not survive a worker is told after half an hour, but not one in maintenance or one that was repaired
+    interval: 1m
+    input_series:
+      - { series: 'redis_maintenance_cluster_resilient{namespace="shop", protected_cluster="cache", reason="ShardOnOneWorker"}', values: '0x40' }
+      - { series: 'redis_maintenance_cluster_resilient{namespace="shop", protected_cluster="queue", reason="MaintenanceRunning"}', values: '0x40' }
+      - { series: 'redis_maintenance_cluster_resilient{namespace="shop", protected_cluster="store", reason="ShardOnOneWorker"}', values: '0x5 stale' }
+    alert_rule_test:
+      - { eval_time: 29m, alertname: ClusterNotResilient, exp_alerts: [] }
+      - eval_time: 31m
+        alertname: ClusterNotResilient
+        exp_alerts:
+          - exp_labels: { severity: warning, namespace: shop, protected_cluster: cache }
+            exp_annotations:
+              summary: "Cluster shop/cache would not survive the failure of one worker or zone."
+              runbook: docs/troubleshooting.md#clusternotresilient
+
   - name: a missed handover is told at once, one time for two processes, and for half an hour
     interval: 1m
     input_series:

@@ -37,7 +37,25 @@ public record ProtectedClusterStatus(
         Integer omittedWorkers,
 
         @JsonPropertyDescription("The pods whose servers are primaries without slots.")
-        List<String> spares) {
+        List<String> spares,
+
+        @JsonPropertyDescription("The repair of the placement. Absent while the placement needs none.")
+        Repair repair) {
+
+    /** Creates the status of a cluster whose placement needs no repair. */
+    public ProtectedClusterStatus(
+            Integer shards,
+            int pods,
+            String reason,
+            String checkedAt,
+            List<ClusterCondition> conditions,
+            List<Workload> workloads,
+            List<Worker> workers,
+            Integer omittedWorkers,
+            List<String> spares) {
+        this(shards, pods, reason, checkedAt, conditions, workloads, workers, omittedWorkers, spares, null);
+    }
+
     /** Creates the status of a cluster without spares. */
     public ProtectedClusterStatus(
             Integer shards,
@@ -89,6 +107,30 @@ public record ProtectedClusterStatus(
 
             @JsonPropertyDescription("True if the StatefulSet was recreated without the annotation.")
             Boolean inherited) {}
+
+    /** The steps after which the cluster survives any one worker or zone. */
+    @JsonInclude(JsonInclude.Include.NON_EMPTY)
+    @JsonIgnoreProperties(ignoreUnknown = true)
+    public record Repair(
+            @Required
+            @JsonPropertyDescription("The value of the annotation that is in effect: keep, failover or repair.")
+            String placement,
+
+            @Required @JsonPropertyDescription("What the repair does or waits for, as one CamelCase word.")
+            String reason,
+
+            @Required @JsonPropertyDescription("The same in a sentence, with the next step.")
+            String message,
+
+            @JsonPropertyDescription("The next ten steps. With placement keep, the operator takes none of them.")
+            List<String> steps,
+
+            @JsonPropertyDescription("The number of all steps that are left.")
+            int stepsLeft) {
+        public Repair {
+            steps = List.copyOf(Lists.orEmpty(steps));
+        }
+    }
 
     /** What a drain of one worker would meet. */
     @JsonIgnoreProperties(ignoreUnknown = true)

@@ -12,6 +12,7 @@ import dev.redismaintenance.operator.protection.ClusterCheck;
 import dev.redismaintenance.operator.protection.MissedHandovers;
 import dev.redismaintenance.operator.protection.ProtectionMonitor;
 import dev.redismaintenance.operator.sdk.OperatorMetrics;
+import dev.redismaintenance.operator.sdk.PassRunner;
 import dev.redismaintenance.threads.DaemonThreads;
 import dev.redismaintenance.threads.SharedTimer;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -55,6 +56,7 @@ final class ProtectionStarter {
             Informers informers,
             ProtectionApi api,
             MaintenanceLoop loop,
+            PassRunner passes,
             OperatorMetrics metrics) {
         Clock clock = Clock.systemUTC();
         AnnotationCheck annotations =
@@ -70,7 +72,7 @@ final class ProtectionStarter {
             timer.every(
                     TICK,
                     "the check of protected clusters",
-                    new ProtectionMonitor(check, checks, metrics::verdicts)::tick);
+                    new ProtectionMonitor(check, checks, metrics::verdicts, passes::addRepair)::tick);
             MissedHandovers missed = new MissedHandovers(
                     new DrainSource(informers),
                     kubernetes,

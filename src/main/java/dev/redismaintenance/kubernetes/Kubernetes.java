@@ -13,6 +13,7 @@ import dev.redismaintenance.cluster.slots.Transfer;
 import dev.redismaintenance.cluster.view.Loan;
 import dev.redismaintenance.cluster.view.Placement;
 import dev.redismaintenance.cluster.view.PodRecord;
+import dev.redismaintenance.cluster.view.RepairRecord;
 import dev.redismaintenance.snapshot.Snapshot;
 import java.time.Instant;
 import java.util.List;
@@ -181,6 +182,19 @@ public interface Kubernetes extends Machines {
     default Optional<String> optInOf(String namespace, String statefulSet) throws KubernetesException {
         return Optional.empty();
     }
+
+    /** Returns the same for the annotation that allows the repair of the placement. */
+    default Optional<String> placementOf(String namespace, String statefulSet) throws KubernetesException {
+        return Optional.empty();
+    }
+
+    /** Returns the clusters whose placement needs a pass. It asks only the informers, and is empty without them. */
+    default List<RepairRequest> repairRequests(String namespace) {
+        return List.of();
+    }
+
+    /** @throws KubernetesException a conflict if the ProtectedCluster has changed since */
+    void recordRepair(String namespace, StoredReport report, RepairRecord record) throws KubernetesException;
 
     /** Sets or removes the label which says that the pod's cluster cannot lose the pod's Kubernetes Node. */
     void sayAtRisk(String namespace, String pod, boolean atRisk) throws KubernetesException;

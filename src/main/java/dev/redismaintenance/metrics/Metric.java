@@ -44,6 +44,8 @@ public enum Metric {
             "Protected primaries and last copies that have stopped without a handover. Every operator pod counts each."),
     MOVED_BYTES("redis_maintenance_moved_bytes_total", Type.COUNTER, Unit.BYTES, "Data of slots that have migrated, out and back, as estimated for each slot at the start."),
     STEPS("redis_maintenance_steps_total", Type.COUNTER, Unit.NONE, "Steps that were started, including repetitions.", STEP),
+    REPAIR_STEPS("redis_maintenance_repair_steps_total", Type.COUNTER, Unit.NONE,
+            "Steps that repairs of the placement have started: Handover is a failover, and Replicate is a full copy.", STEP),
     STEP_DURATION("redis_maintenance_step_duration_seconds", Type.TIMER, Unit.SECONDS, "From the start of a step until the next step, the end of the maintenance or a refusal. Waiting after a step is included.", STEP),
     GATE_REFUSALS("redis_maintenance_gate_refusals_total", Type.COUNTER, Unit.NONE, "How often a safety check started to fail.", GATE),
     FAILOVERS("redis_maintenance_failovers_total", Type.COUNTER, Unit.NONE, "Failovers that the operator requested: Promoted if the replica took over, NotPromoted if it did not and the failover was requested again.", OUTCOME),

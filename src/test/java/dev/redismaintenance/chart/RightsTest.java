@@ -69,7 +69,8 @@ class RightsTest {
         Set<String> added = operator("home", "{watchNamespaces: [a], automatic: { enabled: true }}").get("a");
         added.removeAll(with(NAMESPACE, WHOLE_NODES));
         assertEquals(Set.of("list statefulsets", "watch statefulsets", "list poddisruptionbudgets", "list protectedclusters",
-                "watch protectedclusters", "create protectedclusters", "delete protectedclusters", "update protectedclusters/status"),
+                "watch protectedclusters", "create protectedclusters", "patch protectedclusters", "delete protectedclusters",
+                "update protectedclusters/status"),
                 added);
     }
 

@@ -11,6 +11,7 @@ import dev.redismaintenance.operator.report.EventReason;
 import dev.redismaintenance.operator.resource.Finding;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Step;
+import dev.redismaintenance.plan.repair.RepairReason;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -52,6 +53,10 @@ class ReasonsDocTest {
                 "A [cluster](../protection.md) whose drain would be held has the [reason of that maintenance](#reasons-of-ready) instead.",
                 "",
                 table("reason", "meaning", ProtectionReason.values(), r -> "`" + r.status() + "`: " + r.sentence(), ProtectionReason::fix),
+                "## Reasons of a repair",
+                "The field `status.repair.reason` of a ProtectedCluster says how the [repair of its placement](../placement.md) stands.",
+                "",
+                table("reason", "meaning", RepairReason.values(), RepairReason::sentence, RepairReason::fix),
                 "## Events",
                 "Each new phase is an event with the name of its reason: `Warning` if manual action is required (`Stalled=True`),",
                 "otherwise `Normal`.",

@@ -11,6 +11,10 @@ public final class Setting {
     public static final String REPLICA_NO_FAILOVER = "cluster-replica-no-failover";
     /** {@code no}: the server neither leaves its shard for an orphaned primary nor follows the taker of its last slot. */
     public static final String ALLOW_REPLICA_MIGRATION = "cluster-allow-replica-migration";
+    /** The replica with the lowest value is elected first; Valkey 9.2. */
+    public static final String REPLICA_PRIORITY = "cluster-replica-priority";
+    /** With {@code 0}, a replica stands for election however old its data is, also before its first copy. */
+    public static final String VALIDITY_FACTOR = "cluster-replica-validity-factor";
     /** Bytes of the stream a primary keeps, so that a returning replica needs only what it missed. */
     public static final String REPL_BACKLOG_SIZE = "repl-backlog-size";
     /** Bytes of its stream that an atomic job may have unsent when it begins to hand over; Valkey 9. */
@@ -88,7 +92,8 @@ public final class Setting {
             List.of(MIN_REPLICAS_TO_WRITE, ANNOUNCE_IP, MAXMEMORY_POLICY, IO_THREADS, REQUIRE_FULL_COVERAGE, SLOT_STATS, SAVE, STOP_WRITES,
                     FAILOVER_TIMEOUT, TLS_REPLICATION, TLS_CLUSTER, TLS_CERTIFICATE_USER),
             ANNOUNCE_CLIENT_IPS, CLIENT_LIMITS, NOTICED,
-            List.of(MAX_CLIENTS, KEYSPACE_EVENTS, APPEND_ONLY, APPEND_FSYNC, CLUSTER_DATABASES, OUTPUT_BUFFER_LIMIT, PRIMARY_USER))
+            List.of(MAX_CLIENTS, KEYSPACE_EVENTS, APPEND_ONLY, APPEND_FSYNC, CLUSTER_DATABASES, OUTPUT_BUFFER_LIMIT, PRIMARY_USER),
+            List.of(REPLICA_PRIORITY, VALIDITY_FACTOR))
             .flatMap(List::stream).distinct().toList();
 
     private Setting() {

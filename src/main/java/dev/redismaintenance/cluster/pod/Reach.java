@@ -19,11 +19,13 @@ import java.util.Set;
  * @param ignored    its annotation says that it is no cluster node
  * @param passwords  the keys of Secrets from which its server may take its password, the likeliest first
  * @param restartsWithData a restart of its server may find data in an emptyDir that a deletion would lose
+ * @param placement  the value of its annotation {@link PlacementMode#ANNOTATION}
  */
 public record Reach(List<String> ips, Optional<Controller> controller, Listening listening, boolean ofMachine,
                     Optional<Instant> started, Optional<String> astray, Optional<String> instance,
                     Optional<String> standstill, boolean automatic, boolean ignored, List<PasswordSource> passwords,
-        boolean restartsWithData, ServerContainer container) {
+        boolean restartsWithData, ServerContainer container,
+        Optional<String> placement) {
     public static final Reach UNKNOWN = new Reach(List.of(), Optional.empty(), Listening.UNSAID);
 
     public Reach {
@@ -48,7 +50,7 @@ public record Reach(List<String> ips, Optional<Controller> controller, Listening
     public Reach(List<String> ips, Optional<Controller> controller, Listening listening, boolean ofMachine, Optional<Instant> started,
                  Optional<String> astray, Optional<String> instance, Optional<String> standstill, boolean automatic, boolean ignored) {
         this(ips, controller, listening, ofMachine, started, astray, instance, standstill, automatic, ignored, List.of(), false,
-                ServerContainer.UNKNOWN);
+                ServerContainer.UNKNOWN, Optional.empty());
     }
 
     /** Returns the name of the StatefulSet that controls the pod. */
@@ -58,7 +60,7 @@ public record Reach(List<String> ips, Optional<Controller> controller, Listening
 
     Reach astray(String name) {
         return new Reach(ips, controller, listening, ofMachine, started, Optional.of(name), instance, standstill, automatic, ignored,
-                passwords, restartsWithData, container);
+                passwords, restartsWithData, container, placement);
     }
 
     /** @param statefulSet Kubernetes' own; others may have the same kind */

@@ -2,6 +2,7 @@ package dev.redismaintenance.kubernetes.client;
 
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.api.NodeMaintenanceStatus;
+import dev.redismaintenance.api.ProtectedCluster;
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.client.ClientPod;
 import dev.redismaintenance.cluster.pod.EvictionResult;
@@ -15,6 +16,7 @@ import dev.redismaintenance.cluster.text.TimeText;
 import dev.redismaintenance.cluster.view.Loan;
 import dev.redismaintenance.cluster.view.Placement;
 import dev.redismaintenance.cluster.view.PodRecord;
+import dev.redismaintenance.cluster.view.RepairRecord;
 import dev.redismaintenance.kubernetes.ApiCalls;
 import dev.redismaintenance.kubernetes.ApiWrites;
 import dev.redismaintenance.kubernetes.ExtraMetadata;
@@ -27,6 +29,8 @@ import dev.redismaintenance.kubernetes.PlannedWrite;
 import dev.redismaintenance.kubernetes.PodHints;
 import dev.redismaintenance.kubernetes.PodQuery;
 import dev.redismaintenance.kubernetes.Quota;
+import dev.redismaintenance.kubernetes.RepairRequest;
+import dev.redismaintenance.kubernetes.StoredReport;
 import dev.redismaintenance.kubernetes.node.NodeReader;
 import dev.redismaintenance.kubernetes.node.SharedNodes;
 import dev.redismaintenance.kubernetes.pod.AtRiskLabel;
@@ -43,6 +47,7 @@ import dev.redismaintenance.kubernetes.watch.PodSource;
 import dev.redismaintenance.kubernetes.watch.RecentReads;
 import dev.redismaintenance.snapshot.LoansText;
 import dev.redismaintenance.snapshot.PodRecordText;
+import dev.redismaintenance.snapshot.RepairText;
 import dev.redismaintenance.snapshot.Snapshot;
 import dev.redismaintenance.snapshot.SnapshotMap;
 import dev.redismaintenance.snapshot.TransfersText;
@@ -528,6 +533,24 @@ public final class Fabric8Kubernetes extends Fabric8Machines implements Kubernet
     @Override
     public Optional<String> optInOf(String namespace, String statefulSet) throws KubernetesException {
         return factsOf(namespace, statefulSet).flatMap(StatefulSetFacts::optIn);
+    }
+
+    @Override
+    public Optional<String> placementOf(String namespace, String statefulSet) throws KubernetesException {
+        return factsOf(namespace, statefulSet).flatMap(StatefulSetFacts::placement);
+    }
+
+    @Override
+    public List<RepairRequest> repairRequests(String namespace) {
+        return informers.filter(all -> all.watching(Informers.Kind.PROTECTED_CLUSTERS, namespace) && all.knowsOptIns(namespace))
+                .map(all -> all.optIns().repairRequests(namespace)).orElse(List.of());
+    }
+
+    @Override
+    public void recordRepair(String namespace, StoredReport report, RepairRecord record) throws KubernetesException {
+        String text = record.equals(RepairRecord.NONE) ? null : RepairText.write(record);
+        writes.patch(new ProtectedCluster(), ApiCalls.named(namespace, report.name()).withResourceVersion(report.version())
+                .withAnnotations(Collections.singletonMap(RepairText.ANNOTATION, text)));
     }
 
     @Override

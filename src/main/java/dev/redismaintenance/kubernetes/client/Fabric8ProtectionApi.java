@@ -60,7 +60,8 @@ public final class Fabric8ProtectionApi implements ProtectionApi {
                         all.annotatedUid(),
                         all.inherited(),
                         all.connection(),
-                        all.pods().stream().map(this::withCordon).toList()))
+                        all.pods().stream().map(this::withCordon).toList(),
+                        all.placement()))
                 .toList();
     }
 

@@ -59,7 +59,8 @@ public final class PodReader {
                 Boolean.TRUE.equals(pod.getSpec().getHostNetwork()), server.runningSince(), Optional.empty(), label(pod, INSTANCE),
                 server.started() ? Optional.empty() : UnreadyCause.of(pod), AutomaticOptIn.of(pod.getMetadata().getAnnotations()),
                 "true".equals(orEmpty(pod.getMetadata().getAnnotations()).get(IGNORE)), PasswordReader.read(pod.getSpec()),
-                server.restartsWithData(), ServerContainerReader.read(pod, server));
+                server.restartsWithData(), ServerContainerReader.read(pod, server),
+                PlacementAnnotation.value(pod.getMetadata()));
     }
 
     public static Optional<Reach.Controller> controller(Pod pod) {

@@ -20,6 +20,7 @@ import java.util.Optional;
  * @param deleted   it waits for the deletion of its pods
  * @param deletesClaims a scale-down deletes the claims of the pods that it removes
  * @param changesPods   its controller has yet to replace or remove pods for the present spec
+ * @param placement     the value of the {@link PlacementAnnotation} on it, or else in its pod template
  */
 public record StatefulSetFacts(
         String uid,
@@ -33,7 +34,8 @@ public record StatefulSetFacts(
         boolean recreates,
         boolean deleted,
         boolean deletesClaims,
-        boolean changesPods) {
+        boolean changesPods,
+        Optional<String> placement) {
     public static StatefulSetFacts of(StatefulSet set) {
         Optional<StatefulSetSpec> spec = Optional.ofNullable(set.getSpec());
         return new StatefulSetFacts(
@@ -55,7 +57,10 @@ public record StatefulSetFacts(
                 spec.map(StatefulSetSpec::getPersistentVolumeClaimRetentionPolicy)
                         .filter(policy -> "Delete".equals(policy.getWhenScaled()))
                         .isPresent(),
-                changesPods(set));
+                changesPods(set),
+                PlacementAnnotation.value(set.getMetadata())
+                        .or(() -> spec.map(StatefulSetSpec::getTemplate)
+                                .flatMap(template -> PlacementAnnotation.value(template.getMetadata()))));
     }
 
     /** The controller deletes the first pod before its status shows the new spec ({@code performUpdate}). */

@@ -4,7 +4,6 @@ import dev.redismaintenance.api.ProtectedCluster;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.kubernetes.StoredReport;
 import dev.redismaintenance.kubernetes.node.NodeReader;
-import dev.redismaintenance.kubernetes.pod.AutomaticOptIn;
 import dev.redismaintenance.kubernetes.pod.StatefulSetFacts;
 import dev.redismaintenance.kubernetes.scheduling.NodeReducer;
 import dev.redismaintenance.snapshot.SnapshotMap;
@@ -60,8 +59,8 @@ public final class Informers {
             new ReducedCache<>(Node::new, node -> Optional.of(NodeReducer.of(node)), this::nodeChanged);
     private final ReducedCache<StatefulSet, StatefulSetFacts> sets =
             new ReducedCache<>(StatefulSet::new, set -> Optional.of(StatefulSetFacts.of(set)), change -> {});
-    private final ReducedCache<Namespace, Boolean> askingNamespaces = new ReducedCache<>(
-            Namespace::new, namespace -> AutomaticOptIn.choice(namespace.getMetadata()), change -> {});
+    private final ReducedCache<Namespace, NamespaceFacts> askingNamespaces =
+            new ReducedCache<>(Namespace::new, NamespaceFacts::of, change -> {});
     private final ReducedCache<ProtectedCluster, StoredReport> reports =
             new ReducedCache<>(ProtectedCluster::new, resource -> Optional.of(StoredReport.of(resource)), change -> {});
     private final OptIns optIns = new OptIns(pods, sets, askingNamespaces, reports);

@@ -3,6 +3,7 @@ package dev.redismaintenance.kubernetes.watch;
 import dev.redismaintenance.api.ProtectedClusterStatus;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.kubernetes.OptedInWorkload;
+import dev.redismaintenance.kubernetes.RepairRequest;
 import dev.redismaintenance.kubernetes.StoredReport;
 import dev.redismaintenance.kubernetes.pod.StatefulSetFacts;
 import java.util.Comparator;
@@ -25,13 +26,13 @@ import java.util.stream.Stream;
 public final class OptIns {
     private final PodCache pods;
     private final ReducedCache<?, StatefulSetFacts> sets;
-    private final ReducedCache<?, Boolean> namespaces;
+    private final ReducedCache<?, NamespaceFacts> namespaces;
     private final ReducedCache<?, StoredReport> reports;
 
     OptIns(
             PodCache pods,
             ReducedCache<?, StatefulSetFacts> sets,
-            ReducedCache<?, Boolean> namespaces,
+            ReducedCache<?, NamespaceFacts> namespaces,
             ReducedCache<?, StoredReport> reports) {
         this.pods = pods;
         this.sets = sets;
@@ -55,7 +56,8 @@ public final class OptIns {
 
     /** The annotation of a namespace counts only for pods that look like servers. Its applications must not be held. */
     public boolean byNamespace(String namespace, PodFacts pod) {
-        return namespaces.get("", namespace).orElse(false) && pods.looksLikeServer(namespace, pod);
+        return namespaces.get("", namespace).flatMap(NamespaceFacts::automatic).orElse(false)
+                && pods.looksLikeServer(namespace, pod);
     }
 
     /** Returns whether a ProtectedCluster lists the pod's workload. */
@@ -141,7 +143,8 @@ public final class OptIns {
                                 .isPresent())
                         .forEach(name -> asking.computeIfAbsent(namespace, none -> new HashSet<>())
                                 .add(name)));
-        for (String namespace : namespaces.names(asks -> asks).getOrDefault("", Set.of())) {
+        for (String namespace :
+                namespaces.names(facts -> facts.automatic().orElse(false)).getOrDefault("", Set.of())) {
             pods.in(namespace).stream()
                     .filter(pod -> byNamespace(namespace, pod))
                     .map(PodFacts::name)
@@ -177,7 +180,7 @@ public final class OptIns {
 
     /** Returns the reported workloads that still run, and whose opt-in has ended although no annotation says false. */
     public List<OptedInWorkload> formerWorkloads(String namespace) {
-        if (!namespaces.get("", namespace).orElse(true)) {
+        if (!namespaces.get("", namespace).flatMap(NamespaceFacts::automatic).orElse(true)) {
             return List.of();
         }
         Map<String, List<PodFacts>> byName = pods.in(namespace).stream()
@@ -197,6 +200,26 @@ public final class OptIns {
                 .toList();
     }
 
+    /** Returns the clusters whose repair has something to do or to forget. At rest there are none, and this reads no pod. */
+    public List<RepairRequest> repairRequests(String namespace) {
+        List<StoredReport> due =
+                reports(namespace).stream().filter(StoredReport::needsPass).toList();
+        List<OptedInWorkload> all = due.isEmpty() ? List.of() : workloads(namespace);
+        return due.stream()
+                .map(report -> RepairRequest.of(report, all, pods.in(namespace)))
+                .toList();
+    }
+
+    /** A StatefulSet speaks for its pods, whose annotations change only with their next update. */
+    private Optional<String> placement(String namespace, String name, List<PodFacts> own) {
+        return sets.get(namespace, name)
+                .map(StatefulSetFacts::placement)
+                .orElseGet(() -> own.stream()
+                        .flatMap(pod -> pod.reach().placement().stream())
+                        .findFirst())
+                .or(() -> namespaces.get("", namespace).flatMap(NamespaceFacts::placement));
+    }
+
     private Optional<OptedInWorkload> workload(String namespace, String name, List<PodFacts> own) {
         Optional<StatefulSetFacts> set = sets.get(namespace, name);
         Optional<ProtectedClusterStatus.Workload> earlier = inheritance(namespace, name);
@@ -204,12 +227,17 @@ public final class OptIns {
         if (earlier.isEmpty()) {
             Optional<String> uid = set.filter(facts -> facts.says(true) || finishesUpdate(namespace, name))
                     .map(StatefulSetFacts::uid);
-            return Optional.of(new OptedInWorkload(name, uid, false, connection, own));
+            return Optional.of(new OptedInWorkload(name, uid, false, connection, own, placement(namespace, name, own)));
         }
         // a StatefulSet whose pods go with it leaves nothing to adopt; an heir may later be without pods for a while
         boolean adopted = set.isPresent() && Boolean.TRUE.equals(earlier.get().inherited());
         return Optional.of(new OptedInWorkload(
-                        name, Optional.of(earlier.get().annotatedUid()), set.isPresent(), connection, own))
+                        name,
+                        Optional.of(earlier.get().annotatedUid()),
+                        set.isPresent(),
+                        connection,
+                        own,
+                        placement(namespace, name, own)))
                 .filter(workload -> adopted || own.stream().anyMatch(pod -> !pod.terminating()));
     }
 }

@@ -23,12 +23,18 @@ import java.util.stream.Stream;
  * it observes. A pass that finds nothing new writes nothing.
  */
 record ClusterPass(
-        WishReader reader, PlanCheck check, PodLoop pods, Supplier<PodEvictor> evictors, OperatorSettings settings) {
+        WishReader reader,
+        PlanCheck check,
+        PodLoop pods,
+        Supplier<PodEvictor> evictors,
+        RepairLoop repairs,
+        OperatorSettings settings) {
 
     /** @param resources the NodeMaintenances of the cluster's pods */
     void run(Pass pass, ClusterMemory cluster, List<Reconciliation> resources, PassResult result) {
         // 1. Observe. The cluster is read once, however many pods are to leave.
-        Observer.Round round = reader.survey().observer().begin(pass.requests(), pass.now(), new ServerAnswers());
+        ServerAnswers answers = new ServerAnswers();
+        Observer.Round round = reader.survey().observer().begin(pass.requests(), pass.now(), answers);
         Stream<Reconciliation> workers = pass.all().stream()
                 .filter(m -> Intent.hasNodeName(m) && Intent.wants(m))
                 .map(m -> Reconciliation.of(pass, m));
@@ -42,11 +48,17 @@ record ClusterPass(
             }
         }
 
-        // 2. Plan for all pods, in one pure function.
+        // 2. Repair the placement. Beside a maintenance, this only ends a swap, so that the maintenance finds a replica
+        // in each shard.
+        if (repairs.run(pass, cluster, answers, result)) {
+            return;
+        }
+
+        // 3. Plan for all pods, in one pure function.
         ClusterPlanner.Plan plan = ClusterPlanner.plan(wishes, settings);
         plan.errors().forEach((uid, error) -> result.fail(byRequest.get(uid), error));
 
-        // 3. Confirm with the API server what the steps and releases depend on.
+        // 4. Confirm with the API server what the steps and releases depend on.
         List<PodPlan> confirmed;
         try {
             confirmed = check.confirm(pass, plan.pods());
@@ -58,7 +70,7 @@ record ClusterPass(
                     .forEach(pod -> result.fail(byRequest.get(pod.asked().uid()), e));
         }
 
-        // 4. Act and report for each pod: its label, its progress and status, and then its step. Reports come first.
+        // 5. Act and report for each pod: its label, its progress and status, and then its step. Reports come first.
         PodEvictor evictor = evictors.get();
         Map<Boolean, List<PodPlan>> byEffect = confirmed.stream()
                 .collect(Collectors.partitioningBy(pod -> pod.effect().isPresent()));

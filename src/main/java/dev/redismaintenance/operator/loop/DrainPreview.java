@@ -13,6 +13,7 @@ import dev.redismaintenance.operator.observe.BudgetSurvey;
 import dev.redismaintenance.operator.observe.ClusterOverview;
 import dev.redismaintenance.operator.observe.DrainSurvey;
 import dev.redismaintenance.operator.observe.Observation;
+import dev.redismaintenance.operator.observe.RepairSurvey;
 import dev.redismaintenance.operator.observe.WorkerObservation;
 import dev.redismaintenance.operator.resource.Automatic;
 import dev.redismaintenance.operator.resource.FieldAdvice;
@@ -23,6 +24,7 @@ import dev.redismaintenance.plan.machine.DrainForecast;
 import dev.redismaintenance.plan.pod.EnterPlanner;
 import dev.redismaintenance.plan.pod.ReleasePlanner;
 import dev.redismaintenance.plan.pod.ReleaseRequest;
+import dev.redismaintenance.server.Servers;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.util.ArrayList;
@@ -44,6 +46,14 @@ public final class DrainPreview {
         this.sources = sources;
         this.emptyMemory = emptyMemory;
         this.clock = clock;
+    }
+
+    public RepairSurvey repairs() {
+        return new RepairSurvey(sources.kubernetes(), sources.discovery());
+    }
+
+    public Servers servers() {
+        return sources.servers();
     }
 
     /** Finds the cluster of these pods. */

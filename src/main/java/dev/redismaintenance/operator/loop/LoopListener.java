@@ -3,6 +3,7 @@ package dev.redismaintenance.operator.loop;
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.api.NodeMaintenanceStatus;
 import dev.redismaintenance.plan.Decision;
+import dev.redismaintenance.plan.Step;
 
 /** Receives what the loop does, for metrics. */
 public interface LoopListener {
@@ -18,6 +19,9 @@ public interface LoopListener {
 
     /** The maintenance has ended, or another process reports it. */
     default void gone(String namespace, String name) {}
+
+    /** The repair of a placement is about to take this step. */
+    default void repairStep(Step step) {}
 
     /** A requested failover has happened, or another one is requested because it has not. */
     default void failover(boolean promoted) {}

@@ -16,6 +16,7 @@ import dev.redismaintenance.operator.observe.Observer;
 import dev.redismaintenance.operator.observe.PasswordCheck;
 import dev.redismaintenance.operator.observe.PodClassifier;
 import dev.redismaintenance.operator.observe.ReleaseSurvey;
+import dev.redismaintenance.operator.observe.RepairSurvey;
 import dev.redismaintenance.operator.observe.ShardSurvey;
 import dev.redismaintenance.operator.observe.SlotCounts;
 import dev.redismaintenance.operator.observe.WorkerObserver;
@@ -89,11 +90,15 @@ public final class MaintenanceLoop {
         this.preview = new DrainPreview(new DrainSurvey.Sources(kubernetes, servers, discovery, counts, settings.evictions()), emptyMemory,
                 clock);
         this.errors = new ErrorReporter(kubernetes, clock, () -> stopping);
+        SubscriberCloser subscribers = new SubscriberCloser(kubernetes, servers);
+        RepairLoop repairs = new RepairLoop(new RepairSurvey(kubernetes, discovery),
+                new RepairRunner(kubernetes, servers, subscribers, listener), pace);
         PodLoop pods = new PodLoop(kubernetes, runner, new StaleClientFinder(kubernetes, servers, clock, settings.waitForClients()),
-                new SubscriberCloser(kubernetes, servers), leases, readyMonitor, listener, pace);
+                subscribers, leases, readyMonitor, listener, pace);
         PodClassifier classifier = new PodClassifier(kubernetes, discovery);
         this.clusters = new ClusterPass(new WishReader(kubernetes, new ReleaseSurvey(kubernetes, observer, classifier), pace),
-                new PlanCheck(kubernetes), pods, () -> new PodEvictor(kubernetes, settings.evictions(), listener, clock), settings);
+                new PlanCheck(kubernetes), pods, () -> new PodEvictor(kubernetes, settings.evictions(), listener, clock), repairs,
+                settings);
         this.workers = new WorkerLoop(kubernetes,
                 new WorkerObserver(kubernetes, observer, classifier, memory, questions, pace.waitsTooLong(), settings.evictions()),
                 new WorkerStepRunner(kubernetes, runner),
@@ -113,6 +118,11 @@ public final class MaintenanceLoop {
     /** Returns the item whose pass works on the resource. */
     public WorkItem itemOf(NodeMaintenance resource) {
         return memory.of(resource.getMetadata().getNamespace()).itemOf(resource);
+    }
+
+    /** Returns the item whose pass repairs the placement of these pods. */
+    public WorkItem itemOf(String namespace, List<PodFacts> pods) {
+        return memory.of(namespace).itemOf(pods);
     }
 
     /**

@@ -20,6 +20,7 @@ public final class PassResult {
     private final List<Reconciliation> released = new ArrayList<>();
     private final List<Failure> failures = new ArrayList<>();
     private final Set<WorkItem> next = new LinkedHashSet<>();
+    private final List<RuntimeException> repairErrors = new ArrayList<>();
 
     /** The work on one resource has ended with an exception, and is tried again. */
     public record Failure(NodeMaintenance resource, Exception cause) {}
@@ -54,6 +55,16 @@ public final class PassResult {
     void fail(Reconciliation r, Exception cause) {
         again(WorkQueue.retryAfter(errors.report(r, cause)));
         failures.add(new Failure(r.resource(), cause));
+    }
+
+    void failRepair(RuntimeException cause, Duration retry) {
+        again(retry);
+        repairErrors.add(cause);
+    }
+
+    /** Returns the operator's own errors in the repair of a placement. They do not hold up the maintenances. */
+    public List<RuntimeException> repairErrors() {
+        return List.copyOf(repairErrors);
     }
 
     /** Runs the last part of the work on a resource. */

@@ -26,6 +26,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** Carries out one step: a few calls, none of which waits for an outcome. Whether it worked shows the next look. */
@@ -91,10 +92,10 @@ public record StepRunner(Kubernetes kubernetes, Servers servers, OperatorMemory 
             case Step.LetGo s -> noting(s.node(), seen, now, servers::letGo);
             case Step.CopyFunctions s ->
                     forEach(s.libraries(), name -> servers.copyLibrary(endpoint(seen, s.from()), endpoint(seen, s.to()), name));
-            case Step.Meet s -> meet(s, seen);
+            case Step.Meet s -> meet(servers, s, seen.endpoints());
             case Step.MeetAll s -> {
                 for (Step.Meet meeting : s.meetings()) {
-                    meet(meeting, seen);
+                    meet(servers, meeting, seen.endpoints());
                 }
             }
             case Step.CordonNode _, Step.UncordonNode _, Step.DisownCordon _, Step.BeginPod _, Step.TellPod _, Step.EndPod _,
@@ -143,13 +144,13 @@ public record StepRunner(Kubernetes kubernetes, Servers servers, OperatorMemory 
     }
 
     /** Addresses are given to other pods again: whoever is there now is asked for its id just before, so that no stranger is ever met. */
-    private void meet(Step.Meet step, Observation seen) throws ServerException {
-        Endpoint met = endpoint(seen, step.node());
+    static void meet(Servers servers, Step.Meet step, Map<NodeId, Endpoint> endpoints) throws ServerException {
+        Endpoint met = endpoint(endpoints, step.node());
         if (!servers.report(met).id().equals(step.node())) {
             throw new ServerException(ServerException.Kind.Refused, "the server at " + met + " is no longer node " + step.node().brief());
         }
-        servers.meet(endpoint(seen, step.via()), step.host(), step.port(), step.busPort());
-        forEach(step.alsoVia(), id -> servers.meet(endpoint(seen, id), step.host(), step.port(), step.busPort()));
+        servers.meet(endpoint(endpoints, step.via()), step.host(), step.port(), step.busPort());
+        forEach(step.alsoVia(), id -> servers.meet(endpoint(endpoints, id), step.host(), step.port(), step.busPort()));
     }
 
     /**
@@ -204,7 +205,11 @@ public record StepRunner(Kubernetes kubernetes, Servers servers, OperatorMemory 
     }
 
     private static Endpoint endpoint(Observation seen, NodeId id) throws ServerException {
-        return Optional.ofNullable(seen.endpoints().get(id))
+        return endpoint(seen.endpoints(), id);
+    }
+
+    private static Endpoint endpoint(Map<NodeId, Endpoint> endpoints, NodeId id) throws ServerException {
+        return Optional.ofNullable(endpoints.get(id))
                 .orElseThrow(() -> new ServerException(ServerException.Kind.Unreachable, "no pod is known for node " + id.brief()));
     }
 }

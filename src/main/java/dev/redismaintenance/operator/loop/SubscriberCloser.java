@@ -3,6 +3,7 @@ package dev.redismaintenance.operator.loop;
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.node.NodeReport;
 import dev.redismaintenance.cluster.text.Plural;
+import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.operator.observe.Observation;
@@ -17,12 +18,14 @@ import dev.redismaintenance.server.Endpoint;
 import dev.redismaintenance.server.ServerException;
 import dev.redismaintenance.server.Servers;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,40 +46,50 @@ record SubscriberCloser(Kubernetes kubernetes, Servers servers) {
         Map<NodeId, ShardSubscribers> noted = new HashMap<>();
         SubscriberNotes.parse(SubscriberNotes.text(r.resource())).forEach(server -> noted.put(server.node(), server));
         Set<NodeId> due = new TreeSet<>(ShardChanges.affected(s, decision));
-        noted.values().stream()
-                .filter(server -> s.view()
-                        .report(server.node())
-                        .filter(server::shardChanged)
-                        .isPresent())
-                .forEach(server -> due.add(server.node()));
+        due.addAll(changed(noted, s.view()));
         boolean over = ShardChanges.areOver(s, decision);
         boolean hasWork = !due.isEmpty() || (over && !noted.isEmpty());
         if (!hasWork || r.lease().take(r.name()).isPresent()) {
             return;
         }
-        List<String> closed = new ArrayList<>();
-        for (NodeId node : due) {
-            try {
-                long count = renew(
-                        noted,
-                        s.view().report(node).orElseThrow(),
-                        seen.endpoints().get(node));
-                if (count > 0) {
-                    closed.add(
-                            Plural.of(count, "connection") + " to " + s.view().nameOf(node));
-                }
-            } catch (ServerException e) {
-                LOG.warn(
-                        "the sharded subscribers of {} could not be checked: {}",
-                        s.view().nameOf(node),
-                        e.getMessage());
-            }
-        }
+        List<String> closed = renew(noted, due, s.view(), seen.endpoints());
         long subscribers = noted.values().stream()
                 .mapToLong(server -> server.channels().size())
                 .sum();
         r.memory().clients().listSubscribersAgainAt(r.now().plus(WHILE_MOVING).plusMillis(subscribers));
         publish(r, SubscriberNotes.write(over ? List.of() : noted.values()), closed);
+    }
+
+    /** Returns the noted servers that see another shard now. */
+    static Set<NodeId> changed(Map<NodeId, ShardSubscribers> noted, ClusterView view) {
+        return noted.values().stream()
+                .filter(server ->
+                        view.report(server.node()).filter(server::shardChanged).isPresent())
+                .map(ShardSubscribers::node)
+                .collect(Collectors.toSet());
+    }
+
+    /** Renews the notes of these servers, and returns a text for each server on which it has closed connections. */
+    List<String> renew(
+            Map<NodeId, ShardSubscribers> noted, Set<NodeId> due, ClusterView view, Map<NodeId, Endpoint> endpoints) {
+        List<String> closed = new ArrayList<>();
+        for (NodeId node : due) {
+            try {
+                long count = renew(noted, view.report(node).orElseThrow(), endpoints.get(node));
+                if (count > 0) {
+                    closed.add(Plural.of(count, "connection") + " to " + view.nameOf(node));
+                }
+            } catch (ServerException e) {
+                LOG.warn("the sharded subscribers of {} could not be checked: {}", view.nameOf(node), e.getMessage());
+            }
+        }
+        return closed;
+    }
+
+    static Kubernetes.Event event(List<String> closed, Instant now) {
+        String message =
+                "closed " + String.join(", ", closed) + ", because the server had ended their sharded subscriptions";
+        return EventReason.SubscribersClosed.event(message, now.toString());
     }
 
     /** Closes what has ended since the server's note, replaces that note, and returns the number of closed connections. */
@@ -106,12 +119,9 @@ record SubscriberCloser(Kubernetes kubernetes, Servers servers) {
                 kubernetes.annotateMaintenance(r.resource(), SubscriberNotes.ANNOTATION, fitting);
             }
             if (!closed.isEmpty()) {
-                String message = "closed " + String.join(", ", closed)
-                        + ", because the server had ended their sharded subscriptions";
-                LOG.info("{}", message);
-                kubernetes.event(
-                        r.resource(),
-                        EventReason.SubscribersClosed.event(message, r.now().toString()));
+                Kubernetes.Event event = event(closed, r.now());
+                LOG.info("{}", event.message());
+                kubernetes.event(r.resource(), event);
             }
         } catch (KubernetesException e) {
             e.unlessForbidden();

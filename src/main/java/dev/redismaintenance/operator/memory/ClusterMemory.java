@@ -16,7 +16,8 @@ public record ClusterMemory(
         OthersAtWork othersAtWork,
         LeftSlots leftSlots,
         CrashedServers crashedServers,
-        Absences absences) {
+        Absences absences,
+        RepairMemory repair) {
     static ClusterMemory empty(ClusterId id, BooleanSupplier holdsLease, Consumer<Boolean> failoverResults) {
         ForeignFailovers foreign = new ForeignFailovers();
         return new ClusterMemory(
@@ -26,6 +27,7 @@ public record ClusterMemory(
                 new OthersAtWork(holdsLease),
                 new LeftSlots(),
                 new CrashedServers(),
-                new Absences());
+                new Absences(),
+                new RepairMemory());
     }
 }

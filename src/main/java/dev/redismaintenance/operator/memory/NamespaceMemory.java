@@ -1,6 +1,7 @@
 package dev.redismaintenance.operator.memory;
 
 import dev.redismaintenance.api.NodeMaintenance;
+import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.kubernetes.ApiCalls;
 import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.operator.resource.MaintenanceRequest;
@@ -90,6 +91,15 @@ public record NamespaceMemory(
     /** Returns the item whose pass works on a pod without a NodeMaintenance. */
     public WorkItem itemOf(String pod) {
         return new WorkItem.Cluster(name, clusters.passOf(pod));
+    }
+
+    /** Returns the item whose pass repairs the placement of these pods. */
+    public WorkItem itemOf(List<PodFacts> pods) {
+        return itemOf(pods.stream()
+                .map(PodFacts::name)
+                .filter(pod -> clusters.ofPod(pod).isPresent())
+                .findFirst()
+                .orElse(""));
     }
 
     /** Returns the known resources of the item with their names and UIDs only, which is enough for an event. */

@@ -1,5 +1,6 @@
 package dev.redismaintenance.operator.observe;
 
+import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.ViewBuilder;
@@ -10,6 +11,7 @@ import dev.redismaintenance.operator.connect.ConnectionChoice;
 import dev.redismaintenance.operator.memory.ServerAnswers;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Trouble;
+import dev.redismaintenance.server.Endpoint;
 import dev.redismaintenance.server.Servers;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +28,12 @@ public record ClusterOverview(Kubernetes kubernetes, ClusterDiscovery discovery)
      * @param pods    the selected pods, sorted by name
      * @param problem why the servers could not be queried
      */
-    public record Seen(List<PodFacts> pods, ClusterView view, Optional<Trouble> problem) {
+    public record Seen(
+            List<PodFacts> pods, ClusterView view, Optional<Trouble> problem, Map<NodeId, Endpoint> endpoints) {
+        public Seen(List<PodFacts> pods, ClusterView view, Optional<Trouble> problem) {
+            this(pods, view, problem, Map.of());
+        }
+
         /** A failed primary without a replica keeps its slots, so covered slots alone prove nothing. */
         public boolean healthy() {
             return problem.isEmpty()
@@ -71,7 +78,8 @@ public record ClusterOverview(Kubernetes kubernetes, ClusterDiscovery discovery)
                 found.invalid()
                         .or(() -> view.blind()
                                 ? Optional.of(whyBlind(pods, found.members(), found.chosen()))
-                                : Optional.empty()));
+                                : Optional.empty()),
+                found.members().endpoints(view));
     }
 
     /** Begins the search at all selected pods. */

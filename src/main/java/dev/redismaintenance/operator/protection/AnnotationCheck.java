@@ -1,5 +1,6 @@
 package dev.redismaintenance.operator.protection;
 
+import dev.redismaintenance.cluster.pod.PlacementMode;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
@@ -101,20 +102,37 @@ public final class AnnotationCheck {
     }
 
     private Optional<ProtectionReason> problem(Key key, PodFacts pod) throws KubernetesException {
-        String value = pod.reach().automatic()
-                ? "true"
-                : kubernetes.optInOf(key.namespace(), key.workload()).orElse("false");
-        return switch (value) {
+        Optional<String> value =
+                pod.reach().automatic() ? Optional.of("true") : kubernetes.optInOf(key.namespace(), key.workload());
+        if (value.isEmpty()) {
+            return hasOnlyPlacement(key, pod) ? Optional.of(ProtectionReason.OnlyPlacementAnnotated) : Optional.empty();
+        }
+        return switch (value.get()) {
             case "false" -> Optional.empty();
             case "true" -> Optional.of(ProtectionReason.AutomaticMaintenanceOff).filter(off -> !automatic);
             default -> Optional.of(ProtectionReason.InvalidAnnotation);
         };
     }
 
+    /** Both answers come from caches in automatic mode. Without that mode, no annotation has an effect anyway. */
+    private boolean hasOnlyPlacement(Key key, PodFacts pod) throws KubernetesException {
+        return automatic
+                && kubernetes
+                        .placementOf(key.namespace(), key.workload())
+                        .filter(text -> !text.equals(PlacementMode.KEEP.text()))
+                        .isPresent()
+                && kubernetes.asking(key.namespace(), List.of(pod)).isEmpty();
+    }
+
     private void warn(Key key, PodFacts pod, Warned about) throws KubernetesException {
         String message = about.reason() + ": " + about.reason().message();
         LOG.warn("{}/{} is not protected. {}", key.namespace(), key.workload(), message);
         kubernetes.controllerEvent(
-                key.namespace(), pod, EventReason.NotProtected.event(message, String.valueOf(about.period())));
+                key.namespace(),
+                pod,
+                (about.reason() == ProtectionReason.OnlyPlacementAnnotated
+                                ? EventReason.NotRepaired
+                                : EventReason.NotProtected)
+                        .event(message, String.valueOf(about.period())));
     }
 }

@@ -1,6 +1,7 @@
 package dev.redismaintenance.operator.protection;
 
 import dev.redismaintenance.cluster.text.TimeText;
+import dev.redismaintenance.cluster.view.RepairRecord;
 import dev.redismaintenance.kubernetes.OptedInWorkload;
 import java.time.Duration;
 import java.time.Instant;
@@ -16,6 +17,9 @@ final class CheckSchedule {
     /** Nothing reports the fix of a server or of the network. Somebody is likely to work on it while the verdict is new. */
     static final Duration NEW_PROBLEM_PERIOD = Duration.ofSeconds(30);
 
+    /** Nothing reports the end of a repair's last copy either. */
+    private static final Duration REPAIR_PERIOD = Duration.ofSeconds(10);
+
     private static final Duration NEW_PROBLEM = Duration.ofMinutes(10);
     private static final int SPREAD_SECONDS = 45;
 
@@ -28,6 +32,7 @@ final class CheckSchedule {
     private final Duration spread;
     private final Instant firstSeen;
     private List<OptedInWorkload> seen;
+    private RepairRecord repair;
     private Instant lastChange;
     private Optional<Instant> uncheckedSince = Optional.empty();
     private Optional<Instant> forcedAt;
@@ -42,6 +47,7 @@ final class CheckSchedule {
         this.spread = Duration.ofSeconds(Math.floorMod(name.hashCode(), SPREAD_SECONDS));
         this.firstSeen = now;
         this.seen = group.watched();
+        this.repair = group.repair();
         this.lastChange = now;
         this.lastCheck = now;
         this.forcedAt =
@@ -50,10 +56,12 @@ final class CheckSchedule {
 
     /** Returns whether a check is due. The caller then has to report its end. */
     synchronized boolean starts(WorkloadGroup group, Instant now) {
-        if (!group.watched().equals(seen) || (hadReport && group.report().isEmpty())) {
+        if (!group.watched().equals(seen)
+                || !group.repair().equals(repair)
+                || (hadReport && group.report().isEmpty())) {
             seen = group.watched();
-            lastChange = now;
-            uncheckedSince = uncheckedSince.or(() -> Optional.of(now));
+            repair = group.repair();
+            changed(now);
         }
         hadReport = group.report().isPresent();
         if (running || !isDue(group, now)) {
@@ -62,6 +70,12 @@ final class CheckSchedule {
         running = true;
         uncheckedSince = Optional.empty();
         return true;
+    }
+
+    /** Notes a change that calls for a check. */
+    synchronized void changed(Instant now) {
+        lastChange = now;
+        uncheckedSince = uncheckedSince.or(() -> Optional.of(now));
     }
 
     /** The operator pod that has checked last goes first, and its check counts for the other one too. */
@@ -78,11 +92,13 @@ final class CheckSchedule {
         if (forcedAt.isPresent()) {
             return !turn.isBefore(forcedAt.get());
         }
-        boolean changed = uncheckedSince
+        boolean outdated = uncheckedSince
                 .filter(since -> passed(lastChange, QUIET, turn) || passed(since, LONGEST_DELAY, turn))
                 .isPresent();
-        Duration period = hasNewProblem(group, now) ? NEW_PROBLEM_PERIOD : PERIOD.plus(spread);
-        return changed || passed(byOtherPod.orElse(lastCheck), period, turn);
+        boolean repaired = repair.attempts().stream().anyMatch(step -> !passed(step.at(), NEW_PROBLEM, now));
+        Duration ofProblem = repaired ? REPAIR_PERIOD : NEW_PROBLEM_PERIOD;
+        Duration period = hasNewProblem(group, now) ? ofProblem : PERIOD.plus(spread);
+        return outdated || passed(byOtherPod.orElse(lastCheck), period, turn);
     }
 
     /** Servers without a report may be about to form their cluster. */

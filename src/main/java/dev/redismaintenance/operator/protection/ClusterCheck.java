@@ -10,10 +10,13 @@ import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.ManagingOperator;
 import dev.redismaintenance.kubernetes.OptedInWorkload;
 import dev.redismaintenance.kubernetes.ProtectionApi;
+import dev.redismaintenance.kubernetes.RepairRequest;
 import dev.redismaintenance.kubernetes.StoredReport;
 import dev.redismaintenance.operator.drains.DrainSettings;
 import dev.redismaintenance.operator.loop.DrainPreview;
 import dev.redismaintenance.operator.memory.ServerAnswers;
+import dev.redismaintenance.operator.observe.ClusterOverview;
+import dev.redismaintenance.operator.observe.RepairSurvey;
 import dev.redismaintenance.operator.report.EventReason;
 import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.operator.resource.MaintenanceRequest;
@@ -21,6 +24,8 @@ import dev.redismaintenance.operator.resource.ProgressReader;
 import dev.redismaintenance.operator.resource.ProgressRecord.Fact;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.machine.DrainForecast;
+import dev.redismaintenance.plan.repair.PlacementRepair;
+import dev.redismaintenance.plan.repair.RepairSituation;
 import java.time.Clock;
 import java.util.Comparator;
 import java.util.List;
@@ -52,9 +57,13 @@ public record ClusterCheck(
      * @param confirming whether an earlier check was in doubt
      * @param mayWait whether the last verdict may stand a little longer
      */
-    Result run(String namespace, WorkloadGroup scheduled, boolean confirming, boolean mayWait)
+    Result run(String namespace, WorkloadGroup scheduled, boolean confirming, boolean mayWait, RoleMonitor roles)
             throws KubernetesException {
         if (scheduled.workloads().isEmpty()) {
+            // the report has the record of a swap, which the pass ends first
+            if (scheduled.repair().change().isPresent()) {
+                return Result.POSTPONED;
+            }
             endProtection(namespace, scheduled.report().orElseThrow(), scheduled.former());
             return Result.DONE;
         }
@@ -62,8 +71,9 @@ public record ClusterCheck(
             return Result.POSTPONED;
         }
         ServerAnswers answers = new ServerAnswers();
-        ClusterView view =
-                preview.cluster(namespace, scheduled.seeds(), answers).view();
+        ClusterOverview.Seen seen = preview.cluster(namespace, scheduled.seeds(), answers);
+        ClusterView view = seen.view();
+        roles.compareWith(seen);
         WorkloadGroup group = scheduled.as(view, groups(namespace));
         if (group.workloads().isEmpty()) {
             return Result.DONE;
@@ -79,8 +89,9 @@ public record ClusterCheck(
         // the other operator pod may have written meanwhile
         List<WorkloadGroup> all = groups(namespace);
         WorkloadGroup latest = scheduled.as(view, all);
-        if (!names(latest).equals(names(group))) {
-            throw KubernetesException.ofConflict("the workloads of the cluster have changed during the check", null);
+        if (!names(latest).equals(names(group)) || !latest.repair().equals(group.repair())) {
+            throw KubernetesException.ofConflict(
+                    "the workloads or the repair of the cluster have changed during the check", null);
         }
         if (!found.isNoCluster() || !group.workloads().stream().allMatch(OptedInWorkload::onlyByNamespace)) {
             StoredReport report = latest.report().isPresent()
@@ -130,13 +141,20 @@ public record ClusterCheck(
         List<DrainForecast> forecasts = List.of();
         Optional<Judgement> unchecked;
         Optional<ManagingOperator> manager = Optional.empty();
+        RepairRequest request = new RepairRequest(
+                group.report().orElseGet(() -> new StoredReport("", "", Optional.empty())), group.workloads());
+        boolean swapping = group.repair().change().isPresent();
+        Optional<ProtectedClusterStatus.Repair> repair = RepairStatus.of(request, Optional.empty());
         try {
             unchecked = inMaintenance(namespace, group.pods(), view)
                     .map(pod -> Judgement.of(ProtectionReason.MaintenanceRunning, "Its name is " + pod + "."));
+            if (swapping || (unchecked.isEmpty() && PlacementRepair.isNeeded(view))) {
+                repair = RepairStatus.of(request, Optional.of(forRepair(namespace, request, answers)));
+            }
             if (unchecked.isEmpty()) {
                 forecasts = preview.of(
                         namespace, group.pods(), settings.webhookIn(namespace).isPresent(), answers);
-                boolean matters = Resilience.needsRepair(view)
+                boolean matters = PlacementRepair.isNeeded(view)
                         || view.all().stream().anyMatch(Member::emptyPrimary)
                         || forecasts.stream().anyMatch(one -> one.reason() == Reason.MovingSlots);
                 // a spare node may have another owner than the pods with slots
@@ -153,7 +171,16 @@ public record ClusterCheck(
             LOG.error("the drains of the cluster of {}/{} cannot be foreseen", namespace, group.key(), e);
             unchecked = Optional.of(Judgement.ofFailure("an error of the operator, which its log shows"));
         }
-        return new ProtectionStatus.Findings(group.workloads(), view, hold, forecasts, unchecked, manager);
+        return new ProtectionStatus.Findings(
+                group.workloads(), view, hold, forecasts, unchecked, manager, repair, swapping);
+    }
+
+    private RepairSituation forRepair(String namespace, RepairRequest request, ServerAnswers answers)
+            throws KubernetesException {
+        RepairSurvey survey = preview.repairs();
+        Optional<String> busy =
+                survey.busy(namespace, request, MaintenanceRequest.of(kubernetes.maintenances(namespace)));
+        return survey.look(namespace, request, busy, answers, clock.instant()).situation();
     }
 
     /** Returns whether a maintenance takes steps on one of these pods, or a released one is about to go. It reads only caches. */

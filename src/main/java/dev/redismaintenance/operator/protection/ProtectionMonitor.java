@@ -1,7 +1,9 @@
 package dev.redismaintenance.operator.protection;
 
 import dev.redismaintenance.api.ConditionStatus;
+import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.kubernetes.KubernetesException;
+import dev.redismaintenance.kubernetes.RepairRequest;
 import dev.redismaintenance.kubernetes.StoredReport;
 import dev.redismaintenance.metrics.Metric;
 import dev.redismaintenance.metrics.Sample;
@@ -16,7 +18,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -40,6 +44,12 @@ public final class ProtectionMonitor {
     private final Executor executor;
     private final Consumer<List<Sample>> metrics;
     private final Instant reachableFrom;
+    private final BiConsumer<String, List<PodFacts>> repairs;
+    private final Map<Key, RoleMonitor> roles = new HashMap<>();
+
+    /** The version of each report for which a pass was asked. */
+    private final Map<Key, String> passed = new HashMap<>();
+
     private final Map<Key, CheckSchedule> schedules = new HashMap<>();
 
     /** A missing permission concerns many clusters alike, and is logged once. */
@@ -47,9 +57,17 @@ public final class ProtectionMonitor {
 
     private record Key(String namespace, String group) {}
 
-    /** @param executor runs the checks side by side, so that a silent server delays no other cluster */
-    public ProtectionMonitor(ClusterCheck check, Executor executor, Consumer<List<Sample>> metrics) {
+    /**
+     * @param executor runs the checks side by side, so that a silent server delays no other cluster
+     * @param repairs asks for a pass that looks at the placement of these pods of a namespace
+     */
+    public ProtectionMonitor(
+            ClusterCheck check,
+            Executor executor,
+            Consumer<List<Sample>> metrics,
+            BiConsumer<String, List<PodFacts>> repairs) {
         this.check = check;
+        this.repairs = repairs;
         this.executor = executor;
         this.metrics = metrics;
         this.reachableFrom =
@@ -66,19 +84,40 @@ public final class ProtectionMonitor {
                 Key key = new Key(namespace, group.key());
                 present.add(key);
                 group.report().ifPresent(report -> samples.addAll(samples(namespace, report)));
-                CheckSchedule schedule =
-                        schedules.computeIfAbsent(key, absent -> new CheckSchedule(key.toString(), group, now));
-                if (schedule.starts(group, now)) {
-                    executor.execute(() -> run(key, schedule));
+                startDue(key, group, now);
+            }
+            for (RepairRequest request : check.kubernetes().repairRequests(namespace)) {
+                Key key = new Key(namespace, "repair/" + request.report().name());
+                present.add(key);
+                if (!request.report()
+                        .version()
+                        .equals(passed.put(key, request.report().version()))) {
+                    repairs.accept(namespace, request.pods());
                 }
             }
         }
-        schedules.keySet().retainAll(present);
+        Stream.of(schedules, roles, passed).forEach(byKey -> byKey.keySet().retainAll(present));
         metrics.accept(samples);
     }
 
+    private void startDue(Key key, WorkloadGroup group, Instant now) {
+        CheckSchedule schedule =
+                schedules.computeIfAbsent(key, absent -> new CheckSchedule(key.toString(), group, now));
+        RoleMonitor monitor = roles.computeIfAbsent(
+                key, absent -> new RoleMonitor(check.preview().servers(), now, key.hashCode()));
+        if (schedule.starts(group, now)) {
+            executor.execute(() -> run(key, schedule, monitor));
+        } else if (!group.workloads().isEmpty() && monitor.starts(now)) {
+            executor.execute(() -> {
+                if (monitor.hasChanged()) {
+                    schedule.changed(check.clock().instant());
+                }
+            });
+        }
+    }
+
     /** The group is looked up again, because an earlier check in the queue may have joined it to another. */
-    private void run(Key key, CheckSchedule schedule) {
+    private void run(Key key, CheckSchedule schedule, RoleMonitor monitor) {
         try {
             Optional<WorkloadGroup> group = check.groups(key.namespace()).stream()
                     .filter(one -> one.key().equals(key.group()))
@@ -91,7 +130,8 @@ public final class ProtectionMonitor {
                             key.namespace(),
                             group.get(),
                             confirming,
-                            CheckSchedule.isRecent(group.get(), check.clock().instant()));
+                            CheckSchedule.isRecent(group.get(), check.clock().instant()),
+                            monitor);
             schedule.ended(result, check.clock().instant());
         } catch (KubernetesException e) {
             boolean first = schedule.failed(check.clock().instant());

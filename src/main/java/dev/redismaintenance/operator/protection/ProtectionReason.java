@@ -32,6 +32,10 @@ public enum ProtectionReason {
             ConditionStatus.False,
             "The annotation redis-maintenance.dev/automatic has no effect, because its value is neither true nor false.",
             "Set it to true, in lower case."),
+    OnlyPlacementAnnotated(
+            ConditionStatus.False,
+            "The annotation redis-maintenance.dev/placement has no effect, because the cluster has not opted in to automatic maintenance.",
+            "Add the annotation redis-maintenance.dev/automatic=true."),
     NoWebhookOrBudget(
             ConditionStatus.False,
             "The webhook is off, and no closed budget holds the pod.",
@@ -93,12 +97,17 @@ public enum ProtectionReason {
             ConditionStatus.False,
             "A primary is down, or a replica that the cluster needs is down, out of sync or may not be promoted.",
             "Wait if it is copying. Otherwise its log says why."),
+    RepairRunning(
+            ConditionStatus.Unknown,
+            "The operator is changing the replicas of shards. The field status.repair has the steps.",
+            ""),
     ClusterUnread(
             ConditionStatus.Unknown, "No server of a cluster with slots has answered.", "See the condition Drainable.");
 
     /** The constants of an enum cannot use its own. */
     private static final class Fix {
-        static final String OF_PLACEMENT = "Run the commands in the message. The operator changes nothing by itself.";
+        static final String OF_PLACEMENT =
+                "Set the annotation redis-maintenance.dev/placement=repair, or run the commands in the message.";
     }
 
     private final ConditionStatus status;

@@ -56,6 +56,7 @@ record ProtectionStatus(Optional<ProtectedClusterStatus> before, Instant now) {
      * @param hold      whether anything holds the pods
      * @param unchecked why there are no forecasts
      * @param manager   the operator of the cluster, if that matters
+     * @param swapping  the repair has moved a replica, and has not ended that change
      */
     record Findings(
             List<OptedInWorkload> workloads,
@@ -63,7 +64,10 @@ record ProtectionStatus(Optional<ProtectedClusterStatus> before, Instant now) {
             Judgement hold,
             List<DrainForecast> forecasts,
             Optional<Judgement> unchecked,
-            Optional<ManagingOperator> manager) {
+            Optional<ManagingOperator> manager,
+            Optional<ProtectedClusterStatus.Repair> repair,
+            boolean swapping) {
+
         /** A full copy ends by itself, however long it takes. */
         boolean isCopying() {
             return view.reports()
@@ -134,7 +138,8 @@ record ProtectionStatus(Optional<ProtectedClusterStatus> before, Instant now) {
                         .toList(),
                 workers.stream().limit(MOST_WORKERS).toList(),
                 workers.size() > MOST_WORKERS ? workers.size() - MOST_WORKERS : null,
-                spares(found.view()));
+                spares(found.view()),
+                found.repair().orElse(null));
     }
 
     /** Returns the status of a cluster that has lost its annotation. Its servers are not asked any more. */
@@ -184,7 +189,13 @@ record ProtectionStatus(Optional<ProtectedClusterStatus> before, Instant now) {
                 .isPresent()) {
             return found.unchecked().get();
         }
-        Judgement now = Resilience.of(found.view(), found.manager().map(ManagingOperator::name))
+        if (found.swapping()) {
+            return Judgement.of(ProtectionReason.RepairRunning);
+        }
+        Judgement now = Resilience.of(
+                        found.view(),
+                        found.manager().map(ManagingOperator::name),
+                        found.repair().filter(RepairStatus::proceeds).isPresent())
                 .precededBy(PeerCaveats.ofSpares(spares(found.view()), found.manager()));
         boolean mayPass = now.reason().equals(ProtectionReason.CopyMissing.name())
                 || !found.view().agreed()
@@ -359,6 +370,7 @@ record ProtectionStatus(Optional<ProtectedClusterStatus> before, Instant now) {
                 warnings.add(eventReason(condition).event(condition.reason() + ": " + condition.message(), occasion));
             }
         }
+        RepairStatus.warning(before, after).ifPresent(warnings::add);
         return warnings;
     }
 

@@ -8,7 +8,8 @@ import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.cluster.view.Position;
 import dev.redismaintenance.plan.FailureDomain;
 import dev.redismaintenance.plan.WorkerLoss;
-import dev.redismaintenance.plan.replica.PlacementRepair;
+import dev.redismaintenance.plan.repair.PlacementRepair;
+import dev.redismaintenance.plan.repair.RepairAdvice;
 import dev.redismaintenance.plan.replica.TakeoverChecks;
 import java.util.List;
 import java.util.Optional;
@@ -20,18 +21,16 @@ import java.util.stream.Stream;
 final class Resilience {
     private Resilience() {}
 
-    /** Returns whether the placement has a risk, whose repair depends on who manages the cluster. */
-    static boolean needsRepair(ClusterView view) {
-        return hasRisk(WorkerLoss.positions(view), domains(view));
-    }
-
     private static boolean hasRisk(List<Position> nodes, List<FailureDomain> domains) {
         return domains.stream()
                 .anyMatch(domain -> !WorkerLoss.worstFirst(nodes, domain).isEmpty());
     }
 
-    /** @param manager the resource of another operator that manages the cluster */
-    static Judgement of(ClusterView view, Optional<String> manager) {
+    /**
+     * @param manager the resource of another operator that manages the cluster
+     * @param repairs whether the operator takes the steps itself. Pasted commands would get in its way
+     */
+    static Judgement of(ClusterView view, Optional<String> manager, boolean repairs) {
         if (view.blind() || view.voters().findAny().isEmpty()) {
             return Judgement.of(ProtectionReason.ClusterUnread);
         }
@@ -43,7 +42,7 @@ final class Resilience {
                 all.stream().filter(node -> !idle.contains(node.id())).toList();
         boolean primaryDown = view.voters().anyMatch(voter -> idle.contains(voter.id()));
         Optional<Judgement> misplaced = domains.stream()
-                .flatMap(domain -> placement(view, domain, manager).stream())
+                .flatMap(domain -> placement(view, domain, manager, repairs).stream())
                 .findFirst();
         // a node that is down may have no known worker, and the roles of a new cluster are not final
         boolean lacks = primaryDown || hasRisk(working, domains);
@@ -58,7 +57,7 @@ final class Resilience {
                 Judgement.of(domains.size() > 1 ? ProtectionReason.SurvivesZone : ProtectionReason.SurvivesWorker));
     }
 
-    /** A risk of a worker is also one of its zone. The repair is for the larger domain, because that covers both. */
+    /** A risk of a worker is also one of its zone.  */
     private static List<FailureDomain> domains(ClusterView view) {
         return Stream.concat(Stream.of(FailureDomain.WORKER), FailureDomain.zones(view).stream())
                 .toList();
@@ -75,7 +74,8 @@ final class Resilience {
                         .isEmpty();
     }
 
-    private static Optional<Judgement> placement(ClusterView view, FailureDomain domain, Optional<String> manager) {
+    private static Optional<Judgement> placement(
+            ClusterView view, FailureDomain domain, Optional<String> manager, boolean repairs) {
         List<Position> nodes = WorkerLoss.positions(view);
         List<WorkerLoss.Risk> risks = WorkerLoss.worstFirst(nodes, domain);
         if (risks.isEmpty()) {
@@ -86,13 +86,12 @@ final class Resilience {
         ProtectionReason ofZone = ofShard ? ProtectionReason.ShardInOneZone : ProtectionReason.MajorityInOneZone;
         ProtectionReason reason = domain.equals(FailureDomain.WORKER) ? ofWorker : ofZone;
         String named = WorkerLoss.describe(risks);
-        FailureDomain largest = FailureDomain.zones(view)
-                .filter(zones -> new PlacementRepair(zones).hasCommands(view, manager))
-                .orElse(domain);
+        String advice = repairs
+                ? "The operator repairs this, and the field status.repair has the steps"
+                : new RepairAdvice(domain).of(view, PlacementRepair.plan(view, manager.isEmpty()));
         return Optional.of(new Judgement(
                 reason.status(),
                 reason.name(),
-                Character.toUpperCase(named.charAt(0)) + named.substring(1) + ". "
-                        + new PlacementRepair(largest).advice(view, manager)));
+                Character.toUpperCase(named.charAt(0)) + named.substring(1) + ". " + advice));
     }
 }

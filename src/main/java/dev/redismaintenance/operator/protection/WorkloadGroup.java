@@ -3,6 +3,7 @@ package dev.redismaintenance.operator.protection;
 import dev.redismaintenance.api.ProtectedClusterStatus;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.view.ClusterView;
+import dev.redismaintenance.cluster.view.RepairRecord;
 import dev.redismaintenance.kubernetes.OptedInWorkload;
 import dev.redismaintenance.kubernetes.StoredReport;
 import java.util.ArrayList;
@@ -78,21 +79,16 @@ record WorkloadGroup(Optional<StoredReport> report, List<OptedInWorkload> worklo
         return workloads.stream().flatMap(workload -> workload.pods().stream()).toList();
     }
 
+    RepairRecord repair() {
+        return report.map(StoredReport::repair).orElse(RepairRecord.NONE);
+    }
+
     Optional<ProtectedClusterStatus> status() {
         return report.flatMap(StoredReport::status);
     }
 
-    /**
-     * Returns the pods at which the search begins. They are of one workload, because the others may have left the cluster. A seed may get
-     * its password, which the annotation ignore forbids unless the workload itself has opted in.
-     */
     List<PodFacts> seeds() {
-        return workloads.stream()
-                .map(workload -> workload.pods().stream()
-                        .filter(pod -> !(pod.reach().ignored() && workload.onlyByNamespace()))
-                        .toList())
-                .max(Comparator.comparing(pods -> pods.stream().anyMatch(PodFacts::ready)))
-                .orElse(List.of());
+        return OptedInWorkload.seedsOf(workloads);
     }
 
     /**

@@ -55,6 +55,10 @@ public enum EventReason {
             + "ScaleDownHeld."),
     NotDrainable(Type.Warning, "The drain of one of the cluster's workers would be held. The message has the cause and the fix."),
     NotResilient(Type.Warning, "The cluster would not survive the failure of one of its workers or zones. The message has the repair."),
+    RepairStep(Type.Normal, "The operator has taken a step to repair the placement. This event and the next two are on the StatefulSet."),
+    RepairStepFailed(Type.Warning, "A server or the API server has refused such a step. The message has the answer."),
+    NotRepaired(Type.Warning, "The annotation redis-maintenance.dev/placement has no effect, a safety check refuses the next step, or "
+            + "a step was undone twice. The message has the cause and the fix."),
     AnnotationMissing(Type.Warning, "The StatefulSet was recreated without the annotation. It stays protected until that says true or "
             + "false."),
     StoppedWithoutHandover(Type.Warning, "A protected primary or last copy has stopped without a handover: it was deleted or scaled "

@@ -52,6 +52,7 @@ public final class OperatorMetrics implements LoopListener {
         this.registry = registry;
         counter(Metric.MOVED_BYTES);
         counter(Metric.MISSED_HANDOVERS);
+        List.of(Step.Kind.Handover, Step.Kind.Replicate).forEach(kind -> counter(Metric.REPAIR_STEPS, kind.name()));
         List.of(Outcome.Promoted, Outcome.NotPromoted).forEach(o -> counter(Metric.FAILOVERS, o.name()));
         List.of(Outcome.Succeeded, Outcome.Failed).forEach(o -> counter(Metric.RECONCILIATIONS, o.name()));
         for (GateName gate : GateName.values()) {
@@ -142,6 +143,11 @@ public final class OperatorMetrics implements LoopListener {
     @Override
     public void failover(boolean promoted) {
         counter(Metric.FAILOVERS, (promoted ? Outcome.Promoted : Outcome.NotPromoted).name()).increment();
+    }
+
+    @Override
+    public void repairStep(Step step) {
+        counter(Metric.REPAIR_STEPS, step.kind().name()).increment();
     }
 
     /** Of slots that have arrived. */

@@ -1,6 +1,7 @@
 package dev.redismaintenance.operator.sdk;
 
 import dev.redismaintenance.api.NodeMaintenance;
+import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.kubernetes.ApiCalls;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.metrics.Outcome;
@@ -51,6 +52,11 @@ public final class PassRunner {
         queue.add(loop.itemOf(resource));
     }
 
+    /** Asks for a pass that looks at the placement of these pods. */
+    public void addRepair(String namespace, List<PodFacts> pods) {
+        queue.add(loop.itemOf(namespace, pods));
+    }
+
     void checkReady() {
         loop.checkReady(queue::add);
     }
@@ -68,7 +74,11 @@ public final class PassRunner {
             result.next().forEach(queue::add);
             result.removeFinalizers(this::removeFinalizer);
             result.failures().forEach(failure -> report(failure.resource(), failure.cause()));
-            if (result.failures().stream().map(PassResult.Failure::cause).allMatch(PassRunner::isConflict)) {
+            result.repairErrors()
+                    .forEach(error -> LOG.error(
+                            "the repair of a placement in {} has failed, and is tried again", item.namespace(), error));
+            if (result.repairErrors().isEmpty()
+                    && result.failures().stream().map(PassResult.Failure::cause).allMatch(PassRunner::isConflict)) {
                 outcome = Outcome.Succeeded;
             }
             return result.again().map(delay -> Spread.next(delay, item.toString(), Instant.now()));

@@ -21,7 +21,12 @@ public final class OutdatedNodeAddresses {
 
     /** Returns the step that has to precede the promotion of the replica. A handshake makes the views differ, and is waited for. */
     public static Optional<Decision> correct(Situation s, Member replica) {
-        if (!s.begun() || !s.view().agreed() || address(s, replica).isEmpty()) {
+        return s.begun() ? before(s, replica) : Optional.empty();
+    }
+
+    /** Returns the same step for a failover that belongs to no maintenance. */
+    public static Optional<Decision> before(Situation s, Member replica) {
+        if (!s.view().agreed() || address(s, replica).isEmpty()) {
             return Optional.empty();
         }
         List<Step.Meet> meetings = s.view().all().stream()

@@ -59,6 +59,15 @@ public final class PrimarySpread {
         return new PrimarySpread(voters, eligible, domain).solve();
     }
 
+    /** Returns how many primaries too many the workers or zones would still have after the best failovers. */
+    public static int excess(List<Member> voters, Function<Member, List<Member>> eligible, FailureDomain domain) {
+        PrimarySpread spread = new PrimarySpread(voters, eligible, domain);
+        spread.solve();
+        return spread.shards.values().stream()
+                .mapToInt(there -> Math.max(0, there.size() - spread.most))
+                .sum();
+    }
+
     private Optional<Failover> solve() {
         List<Failover> plan = new ArrayList<>();
         while (!overloaded().isEmpty()) {

@@ -7,8 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.redismaintenance.api.ProtectedClusterStatus;
 import dev.redismaintenance.chart.Chart;
+import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.pod.DisruptionBudget;
+import dev.redismaintenance.cluster.pod.PlacementMode;
 import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.view.RepairRecord;
 import dev.redismaintenance.ground.ApiClients;
 import dev.redismaintenance.ground.ControlPlane;
 import dev.redismaintenance.kubernetes.EvictionProbe;
@@ -130,6 +133,7 @@ class ProtectionApiIT {
 
     private Informers watch(KubernetesClient client) throws InterruptedException {
         Informers all = new Informers(client, List.of(), true);
+        all.watchNamespaces(client);
         all.watchProtectedClusters(client);
         started.add(all);
         all.start(List::of, (in, pod) -> {}, PATIENCE);
@@ -231,7 +235,9 @@ class ProtectionApiIT {
                         Judgement.of(ProtectionReason.HeldByWebhook),
                         List.of(),
                         Optional.empty(),
-                        Optional.empty()));
+                        Optional.empty(),
+                        Optional.empty(),
+                        false));
         api.write(namespace, old, status);
         await().atMost(PATIENCE)
                 .until(() -> api.reports(namespace).stream()
@@ -486,7 +492,7 @@ class ProtectionApiIT {
         createProtectedPod();
         grant(
                 "earlier",
-                "{apiGroups: ['', apps], resources: [pods, configmaps, nodes, statefulsets], verbs: [get, list, watch]}");
+                "{apiGroups: ['', apps], resources: [pods, configmaps, nodes, namespaces, statefulsets], verbs: [get, list, watch]}");
         try (KubernetesClient earlier = clientOf("earlier")) {
             Informers limited = watch(earlier);
             await().atMost(PATIENCE).until(() -> new DrainSource(limited).knows(namespace) && isProtected(limited));
@@ -599,5 +605,65 @@ class ProtectionApiIT {
 
         assertEquals(List.of(), samples.get());
         assertEquals(List.of("Warning StatefulSet NotProtected InvalidAnnotation"), events());
+    }
+
+    private void awaitPlacement(String value) {
+        await().atMost(PATIENCE)
+                .until(() -> api.workloads(namespace).getFirst().placement().equals(Optional.of(value)));
+    }
+
+    @Test
+    void the_placement_of_a_stateful_set_goes_before_that_of_its_template_and_of_its_namespace() {
+        createProtectedPod();
+        PatchContext merge = PatchContext.of(PatchType.JSON_MERGE);
+        String metadata = "{\"metadata\":{\"annotations\":{\"" + PlacementMode.ANNOTATION + "\":\"%s\"}}}";
+        var set = admin.apps().statefulSets().inNamespace(namespace).withName("cache");
+
+        admin.namespaces().withName(namespace).patch(merge, metadata.formatted("failover"));
+        awaitPlacement("failover");
+        set.patch(merge, "{\"spec\":{\"template\":" + metadata.formatted("repair") + "}}");
+        awaitPlacement("repair");
+        set.patch(merge, metadata.formatted("x".repeat(1000)));
+        awaitPlacement("x".repeat(30));
+    }
+
+    @Test
+    void the_record_of_a_repair_outlasts_a_new_status_and_is_not_replaced_from_an_outdated_report()
+            throws KubernetesException {
+        createProtectedPod();
+        report();
+        StoredReport read = api.reports(namespace).getFirst();
+        Kubernetes kubernetes = new Fabric8Kubernetes(account, informers);
+        RepairRecord record = RepairRecord.NONE.plus(
+                new RepairRecord.Attempt(true, new NodeId("a".repeat(40)), "run", Instant.EPOCH));
+
+        kubernetes.recordRepair(namespace, read, record);
+
+        assertTrue(assertThrows(
+                        KubernetesException.class, () -> kubernetes.recordRepair(namespace, read, RepairRecord.NONE))
+                .conflict());
+        await().atMost(PATIENCE)
+                .until(() -> !kubernetes.repairRequests(namespace).isEmpty());
+        report();
+        assertEquals(
+                record, kubernetes.repairRequests(namespace).getFirst().report().repair());
+        kubernetes.recordRepair(namespace, api.reports(namespace).getFirst(), RepairRecord.NONE);
+        await().atMost(PATIENCE)
+                .until(() -> kubernetes.repairRequests(namespace).isEmpty());
+    }
+
+    @Test
+    void a_placement_without_the_other_annotation_gets_an_event() {
+        createProtectedPod();
+        annotate("null, \"" + PlacementMode.ANNOTATION + "\": \"repair\"");
+        AnnotationCheck check =
+                new AnnotationCheck(new Fabric8Kubernetes(account, informers), true, Clock.systemUTC(), samples -> {});
+
+        await().atMost(PATIENCE).until(() -> {
+            check.tick(Map.of(namespace, informers.pods().in(namespace)));
+            return admin.v1().events().inNamespace(namespace).list().getItems().stream()
+                    .anyMatch(event -> event.getReason().equals("NotRepaired")
+                            && event.getMessage().startsWith("OnlyPlacementAnnotated"));
+        });
     }
 }

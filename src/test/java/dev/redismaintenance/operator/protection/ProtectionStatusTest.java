@@ -37,7 +37,9 @@ class ProtectionStatusTest {
                         Judgement.of(ProtectionReason.HeldByWebhook),
                         forecasts,
                         Optional.empty(),
-                        Optional.empty()));
+                        Optional.empty(),
+                        Optional.empty(),
+                        false));
     }
 
     private static String refusalAfter(String first, String second) {

@@ -195,13 +195,16 @@ class VerdictsTest {
     }
 
     @Test
-    void shards_on_one_worker_each_are_repaired_by_attaching_each_replica_once() {
+    void the_advice_for_shards_on_one_worker_each_is_one_swap_that_waits_for_its_first_copy() {
         create(SharedNamespace.pairs(0, 0, 1, 1, 2, 2));
 
         String message = await(RESILIENT, "False ShardOnOneWorker");
 
-        assertEquals(List.of("kubectl exec cache-3", "kubectl exec cache-4", "kubectl exec cache-5"), execs(message));
-        assertTrue(message.contains("CLUSTER REPLICATE"), message);
+        assertEquals(List.of("kubectl exec cache-3", "kubectl exec cache-4"), execs(message));
+        assertTrue(
+                message.matches(
+                        ".*cache-0 has no replica.* exec cache-3 .*REPLICATE.*master_link_status:up.* && kubectl exec cache-4 .*"),
+                message);
     }
 
     @ParameterizedTest

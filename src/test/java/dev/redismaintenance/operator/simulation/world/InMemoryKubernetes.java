@@ -16,6 +16,7 @@ import dev.redismaintenance.cluster.slots.Transfer;
 import dev.redismaintenance.cluster.view.Loan;
 import dev.redismaintenance.cluster.view.Placement;
 import dev.redismaintenance.cluster.view.PodRecord;
+import dev.redismaintenance.cluster.view.RepairRecord;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.LeaseState;
@@ -23,6 +24,8 @@ import dev.redismaintenance.kubernetes.ManagingOperator;
 import dev.redismaintenance.kubernetes.PlannedWrite;
 import dev.redismaintenance.kubernetes.PodQuery;
 import dev.redismaintenance.kubernetes.Quota;
+import dev.redismaintenance.kubernetes.RepairRequest;
+import dev.redismaintenance.kubernetes.StoredReport;
 import dev.redismaintenance.memory.Pods;
 import dev.redismaintenance.operator.gitops.Kstatus;
 import dev.redismaintenance.snapshot.PodRecordText;
@@ -69,6 +72,7 @@ public final class InMemoryKubernetes implements Kubernetes {
     private boolean ending;
     private int writes;
     private int created;
+    private Optional<ProtectionReports> reports = Optional.empty();
 
     public InMemoryKubernetes(Pods pods) {
         this.pods = pods;
@@ -631,5 +635,19 @@ public final class InMemoryKubernetes implements Kubernetes {
     @Override
     public synchronized Optional<ManagingOperator> keeper(String namespace, String pod) {
         return manager;
+    }
+
+    void reportsIn(ProtectionReports all) {
+        reports = Optional.of(all);
+    }
+
+    @Override
+    public List<RepairRequest> repairRequests(String namespace) {
+        return reports.map(ProtectionReports::repairRequests).orElse(List.of());
+    }
+
+    @Override
+    public void recordRepair(String namespace, StoredReport report, RepairRecord record) throws KubernetesException {
+        reports.orElseThrow().recordRepair(report, record);
     }
 }

@@ -33,6 +33,7 @@ public final class OperatorPods {
     private BooleanSupplier callFails = () -> false;
     private Set<Workload> failingClosed = Set.of();
     private Predicate<String> guaranteed = this::isHeld;
+    private Optional<ProtectionReports> reports = Optional.empty();
     private boolean down;
     private boolean failsOpen;
     private int replicas = 1;
@@ -50,6 +51,14 @@ public final class OperatorPods {
     /** Each process from now on gets the next counter, which says at which call it dies. */
     void lives(Supplier<CallCounter> counters) {
         lives = counters;
+    }
+
+    void reportTo(ProtectionReports all) {
+        reports = Optional.of(all);
+    }
+
+    Optional<ProtectionReports> reports() {
+        return reports;
     }
 
     /** Later processes count an eviction for this time, instead of the chart's default. */

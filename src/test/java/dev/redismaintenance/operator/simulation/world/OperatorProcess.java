@@ -23,6 +23,8 @@ import dev.redismaintenance.operator.drains.LeaveRequestRecorder;
 import dev.redismaintenance.operator.drains.PodProtection;
 import dev.redismaintenance.operator.loop.DrainPreview;
 import dev.redismaintenance.operator.loop.MaintenanceLoop;
+import dev.redismaintenance.operator.protection.ClusterCheck;
+import dev.redismaintenance.operator.protection.ProtectionMonitor;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,6 +33,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /** One life of an operator pod in a {@link SharedNamespace}, wired as in production: its parts share a memory and die together. */
 public final class OperatorProcess {
@@ -47,6 +50,8 @@ public final class OperatorProcess {
     private final DisruptionPolicy policy;
     private final FailClosedSource failClosed;
     private Map<DrainLoop.Place, Duration> waiting = Map.of();
+    private final Function<ProtectionReports, ProtectionMonitor> monitors;
+    private Optional<ProtectionMonitor> monitor = Optional.empty();
     private boolean frozen;
 
     /** @param requestFor how long an eviction counts that nobody repeats */
@@ -64,6 +69,11 @@ public final class OperatorProcess {
                 new DrainSettings(Set.of(DrainSettings.Trigger.values()), Duration.ofSeconds(5), webhook);
         drains = new AutomaticDrains(
                 cache, new DrainLoop(api, loop.memory(), settings, clock), loop.memory(), now -> waiting = now);
+        monitors = reports -> new ProtectionMonitor(
+                new ClusterCheck(api, reports, loop.preview(), settings, clock),
+                Runnable::run,
+                latest -> reports.samples = latest,
+                (in, pods) -> {});
         failClosed = new FailClosedSource(FailClosed.Held, cache, api, new AllOptedIn(namespace));
         LeaveRequestRecorder requests = new LeaveRequestRecorder(
                 api, worker -> Machine.leaving(namespace.workers()).contains(worker), Runnable::run, clock);
@@ -161,6 +171,8 @@ public final class OperatorProcess {
                             .toList()));
             loop.releases().removeLeftovers(Map.of(InMemoryKubernetes.NAMESPACE, pods));
             drains.check();
+            monitor = monitor.or(() -> namespace.operators.reports().map(monitors));
+            monitor.ifPresent(ProtectionMonitor::tick);
             namespace.operators.failClosed(failClosed);
         });
     }

@@ -3,10 +3,12 @@ package dev.redismaintenance.operator.simulation.world;
 import dev.redismaintenance.api.ProtectedClusterStatus;
 import dev.redismaintenance.api.ProtectedClusterStatus.ClusterCondition;
 import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.view.RepairRecord;
 import dev.redismaintenance.kubernetes.EvictionProbe;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.OptedInWorkload;
 import dev.redismaintenance.kubernetes.ProtectionApi;
+import dev.redismaintenance.kubernetes.RepairRequest;
 import dev.redismaintenance.kubernetes.StoredReport;
 import dev.redismaintenance.kubernetes.WebhookScope;
 import dev.redismaintenance.metrics.Sample;
@@ -14,8 +16,10 @@ import dev.redismaintenance.operator.drains.DrainSettings;
 import dev.redismaintenance.operator.protection.ClusterCheck;
 import dev.redismaintenance.operator.protection.MissedHandovers;
 import dev.redismaintenance.operator.protection.ProtectionMonitor;
+import dev.redismaintenance.snapshot.RepairText;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +35,9 @@ public final class ProtectionReports implements ProtectionApi {
     public final Set<String> annotationRemoved = new HashSet<>();
 
     public final Set<String> inherited = new HashSet<>();
+    /** The value of the annotation for the placement, by StatefulSet. */
+    public final Map<String, String> placement = new HashMap<>();
+
     public final List<String> probed = new ArrayList<>();
     public EvictionProbe.Answer answer = EvictionProbe.Answer.HELD_BY_WEBHOOK;
     public WebhookScope scope = WebhookScope.SELECTED;
@@ -44,6 +51,28 @@ public final class ProtectionReports implements ProtectionApi {
 
     public ProtectionReports(SharedNamespace namespace) {
         this.namespace = namespace;
+        namespace.kubernetes.reportsIn(this);
+    }
+
+    List<RepairRequest> repairRequests() {
+        return reports.values().stream()
+                .filter(StoredReport::needsPass)
+                .map(report -> RepairRequest.of(report, workloads(InMemoryKubernetes.NAMESPACE), namespace.pods.all()))
+                .toList();
+    }
+
+    void recordRepair(StoredReport report, RepairRecord record) throws KubernetesException {
+        RepairRecord stored = RepairText.read(RepairText.write(record));
+        if (!reports.replace(
+                report.name(),
+                report,
+                new StoredReport(report.name(), String.valueOf(++writes), report.status(), stored))) {
+            throw KubernetesException.ofConflict("the report has changed", null);
+        }
+    }
+
+    public RepairRecord record(String name) {
+        return reports.get(name).repair();
     }
 
     /** Starts the monitor of one more operator pod. */
@@ -55,11 +84,18 @@ public final class ProtectionReports implements ProtectionApi {
                         .filter(on -> webhook));
         ClusterCheck check = new ClusterCheck(
                 namespace.kubernetes, this, namespace.operator().preview(), settings, namespace.world.clock());
-        ProtectionMonitor monitor = new ProtectionMonitor(check, Runnable::run, latest -> samples = latest);
+        ProtectionMonitor monitor =
+                new ProtectionMonitor(check, Runnable::run, latest -> samples = latest, (in, pods) -> {});
         namespace.start(() -> {
             monitor.tick();
             return stopped;
         });
+        return this;
+    }
+
+    /** From now on each operator pod has its own monitor, which dies with it. */
+    public ProtectionReports inEachProcess() {
+        namespace.operators.reportTo(this);
         return this;
     }
 
@@ -114,7 +150,8 @@ public final class ProtectionReports implements ProtectionApi {
                         Optional.of("uid-" + name).filter(uid -> !onlyNamespaceAnnotated),
                         inherited.contains(name),
                         Optional.empty(),
-                        byName.get(name)))
+                        byName.get(name),
+                        Optional.ofNullable(placement.get(name))))
                 .toList();
     }
 
@@ -144,7 +181,7 @@ public final class ProtectionReports implements ProtectionApi {
         if (!reports.replace(
                 report.name(),
                 report,
-                new StoredReport(report.name(), String.valueOf(++writes), Optional.of(status)))) {
+                new StoredReport(report.name(), String.valueOf(++writes), Optional.of(status), report.repair()))) {
             throw KubernetesException.ofConflict("the report has changed", null);
         }
     }

@@ -22,7 +22,9 @@ import dev.redismaintenance.operator.drains.Disruption;
 import dev.redismaintenance.operator.loop.LoopListener;
 import dev.redismaintenance.operator.resource.ConditionList;
 import dev.redismaintenance.operator.resource.Intent;
+import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Reason;
+import dev.redismaintenance.plan.Step;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -96,9 +98,17 @@ public final class SharedNamespace {
     }
 
     SharedNamespace(World world) {
-        this.world = world.watchedBy((resource, decision) -> {
-            circles.planned(resource.getMetadata().getName(), decision.message());
-            listeners.forEach(listener -> listener.decided(resource, decision));
+        this.world = world.watchedBy(new LoopListener() {
+            @Override
+            public void decided(NodeMaintenance resource, Decision decision) {
+                circles.planned(resource.getMetadata().getName(), decision.message());
+                listeners.forEach(listener -> listener.decided(resource, decision));
+            }
+
+            @Override
+            public void repairStep(Step step) {
+                listeners.forEach(listener -> listener.repairStep(step));
+            }
         });
         pods = world.pods;
         kubernetes = world.kubernetes;

@@ -351,7 +351,8 @@ public final class Workloads {
                 false,
                 read.reach().passwords(),
                 scheduled && crashOf(pod).filter(Crash::leavesData).isPresent(),
-                new ServerContainer(InMemoryKubernetes.NAMESPACE, Optional.of("server"), TlsFiles.NONE, false));
+                new ServerContainer(InMemoryKubernetes.NAMESPACE, Optional.of("server"), TlsFiles.NONE, false),
+                Optional.empty());
         return new PodFacts(
                 pod.name(),
                 pod.uid(),

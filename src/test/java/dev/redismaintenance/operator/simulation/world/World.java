@@ -229,6 +229,9 @@ public final class World {
         List<NodeMaintenance> resources = kubernetes.names().stream().filter(names).map(name -> kubernetes.get(name).orElseThrow()).toList();
         Set<String> unserved = resources.stream().map(m -> m.getMetadata().getUid()).collect(Collectors.toCollection(HashSet::new));
         Deque<WorkItem> queue = resources.stream().map(operator::itemOf).distinct().collect(Collectors.toCollection(ArrayDeque::new));
+        kubernetes.repairRequests(InMemoryKubernetes.NAMESPACE).stream()
+                .map(request -> operator.itemOf(InMemoryKubernetes.NAMESPACE, request.pods())).distinct()
+                .filter(item -> !queue.contains(item)).forEach(queue::add);
         List<KubernetesException> refusals = new ArrayList<>();
         while (!queue.isEmpty()) {
             WorkItem item = queue.remove();
@@ -238,6 +241,9 @@ public final class World {
                         .forEach(m -> unserved.remove(m.getMetadata().getUid()));
                 result.next().stream().filter(other -> !queue.contains(other)).forEach(queue::add);
                 result.removeFinalizers(m -> kubernetes.released(m.getMetadata().getName()));
+                for (RuntimeException error : result.repairErrors()) {
+                    throw error;
+                }
                 for (PassResult.Failure failure : result.failures()) {
                     if (failure.cause() instanceof RuntimeException error) {
                         throw error;

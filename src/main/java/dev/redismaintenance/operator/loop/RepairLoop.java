@@ -1,0 +1,149 @@
+package dev.redismaintenance.operator.loop;
+
+import dev.redismaintenance.cluster.view.ClusterView;
+import dev.redismaintenance.cluster.view.RepairRecord;
+import dev.redismaintenance.gate.OtherOperations;
+import dev.redismaintenance.kubernetes.KubernetesException;
+import dev.redismaintenance.kubernetes.RepairRequest;
+import dev.redismaintenance.operator.memory.ClusterMemory;
+import dev.redismaintenance.operator.memory.KnownClusters;
+import dev.redismaintenance.operator.memory.NamespaceMemory;
+import dev.redismaintenance.operator.memory.ServerAnswers;
+import dev.redismaintenance.operator.memory.WorkItem;
+import dev.redismaintenance.operator.observe.RepairSurvey;
+import dev.redismaintenance.operator.underway.PendingFailovers;
+import dev.redismaintenance.plan.Remembered;
+import dev.redismaintenance.plan.Situation;
+import dev.redismaintenance.plan.repair.RepairDecision;
+import dev.redismaintenance.plan.repair.RepairPlanner;
+import dev.redismaintenance.plan.repair.RepairReason;
+import dev.redismaintenance.plan.repair.RepairSituation;
+import dev.redismaintenance.plan.repair.RestCheck;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/**
+ * The part of a {@link ClusterPass} that repairs the placement. It begins nothing while a maintenance or an update concerns the cluster.
+ * It holds the Lease only for a step, because the stored record tells another process how to continue.
+ */
+record RepairLoop(RepairSurvey survey, RepairRunner runner, Pace pace) {
+    private static final Logger LOG = LoggerFactory.getLogger(RepairLoop.class);
+
+    /** A drain that arrives during a swap waits so long at most until the repair notices it. */
+    private static final Duration WHILE_CHANGING = Duration.ofSeconds(1);
+
+    private static final Duration WHILE_REFUSED = Duration.ofSeconds(30);
+
+    /** Returns whether it has changed the cluster. The maintenances then need a new observation. */
+    boolean run(Pass pass, ClusterMemory cluster, ServerAnswers answers, PassResult result) {
+        NamespaceMemory namespace = pass.namespace();
+        WorkItem item = new WorkItem.Cluster(namespace.name(), cluster);
+        boolean changed = false;
+        for (RepairRequest request : survey.kubernetes().repairRequests(namespace.name())) {
+            LogContext.begin(namespace.name(), request.report().name());
+            try {
+                changed |= namespace.itemOf(request.pods()).equals(item)
+                        && repair(pass, cluster, request, answers, result);
+            } catch (KubernetesException e) {
+                // the check of the cluster writes the same resource, and the cache may lack the last record
+                LOG.atLevel(e.conflict() ? Level.DEBUG : Level.WARN)
+                        .log("the repair of the placement tries again: {}", e.getMessage());
+                result.again(e.conflict() ? pace.waiting() : pace.refused());
+            } catch (RuntimeException e) {
+                result.failRepair(e, WHILE_REFUSED);
+            } finally {
+                LogContext.end();
+            }
+        }
+        return changed;
+    }
+
+    private boolean repair(
+            Pass pass, ClusterMemory cluster, RepairRequest request, ServerAnswers answers, PassResult result)
+            throws KubernetesException {
+        NamespaceMemory namespace = pass.namespace();
+        RepairRecord record = request.report().repair();
+        Optional<String> busy = survey.busy(namespace.name(), request, pass.requests());
+        if (busy.isPresent()
+                && record.change().isEmpty()
+                && record.recentFailover(pass.now()).isEmpty()) {
+            // the next verdict asks for a pass again
+            cluster.repair().disturbed();
+            return false;
+        }
+        RepairSurvey.Seen seen = survey.look(namespace.name(), request, busy, answers, pass.now());
+        ClusterView view = seen.situation().view();
+        if (!view.blind() && !identify(namespace, request, view, pass.now()).equals(cluster)) {
+            result.wake(namespace.itemOf(request.pods()));
+            return false;
+        }
+        RepairSituation s = withMemory(seen.situation(), cluster);
+        runner.closeEndedSubscribers(namespace, request, seen, cluster);
+        RepairDecision decision = new RepairPlanner(s).decide();
+        if (decision instanceof RepairDecision.Act act) {
+            boolean taken = runner.take(namespace, request, seen, cluster, act);
+            result.again(taken ? pace.handover() : WHILE_CHANGING);
+            return taken;
+        }
+        next(decision, s, cluster).ifPresent(result::again);
+        return false;
+    }
+
+    private static ClusterMemory identify(
+            NamespaceMemory namespace, RepairRequest request, ClusterView view, Instant now) {
+        KnownClusters known = namespace.clusters();
+        ClusterMemory assumed = request.pods().stream()
+                .flatMap(pod -> known.ofPod(pod.name()).stream())
+                .findFirst()
+                .orElseGet(known::unknown);
+        return known.identify(view, Set.of(), assumed, now);
+    }
+
+    /** The failover in the record may be that of another process, and the maintenances of this pass have to wait for it too. */
+    private static RepairSituation withMemory(RepairSituation s, ClusterMemory cluster) {
+        PendingFailovers failovers = cluster.failovers();
+        s.record()
+                .recentFailover(s.now())
+                .filter(last -> s.view()
+                        .member(last.node())
+                        .filter(node -> !node.voter())
+                        .isPresent())
+                .ifPresent(last -> failovers.inherit(RepairPlanner.NAME, last.node(), true, s.view(), last.at()));
+        failovers.observe(s.view(), s.now());
+        Situation remembered = s.cluster()
+                .with(OtherOperations.NONE.after(cluster.foreignFailovers().look(s.view(), s.now())))
+                .with(new Remembered(
+                        Remembered.Reverted.NOTHING,
+                        false,
+                        failovers.pending(),
+                        failovers.elections(),
+                        Set.of(),
+                        List.of(),
+                        Set.of()));
+        if (RestCheck.disturbance(s).isPresent()) {
+            cluster.repair().disturbed();
+            return s.with(remembered, Duration.ZERO);
+        }
+        return s.with(remembered, cluster.repair().rests(RestCheck.fingerprint(s.view()), s.now()));
+    }
+
+    private Optional<Duration> next(RepairDecision decision, RepairSituation s, ClusterMemory cluster) {
+        if (s.record().change().isPresent() || cluster.repair().hasJustStepped(s.now())) {
+            boolean settled =
+                    decision instanceof RepairDecision.Done && s.view().agreed();
+            return Optional.of(WHILE_CHANGING).filter(delay -> !settled);
+        }
+        if (decision instanceof RepairDecision.Done) {
+            return Optional.empty();
+        }
+        boolean needsPerson =
+                decision.reason() == RepairReason.StepRefused || decision.reason() == RepairReason.StepUndone;
+        return Optional.of(needsPerson ? WHILE_REFUSED : pace.refused());
+    }
+}

@@ -1,0 +1,70 @@
+package dev.redismaintenance.operator.protection;
+
+import dev.redismaintenance.api.ProtectedClusterStatus;
+import dev.redismaintenance.api.ProtectedClusterStatus.Repair;
+import dev.redismaintenance.cluster.pod.PlacementMode;
+import dev.redismaintenance.cluster.view.RepairRecord;
+import dev.redismaintenance.kubernetes.Kubernetes;
+import dev.redismaintenance.kubernetes.RepairRequest;
+import dev.redismaintenance.operator.report.EventReason;
+import dev.redismaintenance.operator.resource.ConditionList;
+import dev.redismaintenance.plan.repair.RepairDecision;
+import dev.redismaintenance.plan.repair.RepairPlanner;
+import dev.redismaintenance.plan.repair.RepairReason;
+import dev.redismaintenance.plan.repair.RepairSituation;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** Computes the field {@code status.repair} of a ProtectedCluster. These are pure functions. */
+final class RepairStatus {
+    private static final int MOST_STEPS = 10;
+
+    private static final Set<String> NEED_PERSON = Set.of(
+            RepairReason.InvalidPlacement.name(), RepairReason.StepRefused.name(), RepairReason.StepUndone.name());
+
+    private RepairStatus() {}
+
+    /** @param seen empty if the placement needs no repair, and none is under way */
+    static Optional<Repair> of(RepairRequest request, Optional<RepairSituation> seen) {
+        List<String> steps = seen.map(s -> new RepairPlanner(s).steps()).orElse(List.of());
+        Optional<RepairDecision> invalid =
+                request.problem().map(text -> new RepairDecision.Done(RepairReason.InvalidPlacement, text));
+        return invalid.or(() -> seen.map(RepairStatus::decision))
+                .map(decision -> new Repair(
+                        request.mode().text(),
+                        decision.reason().name(),
+                        ConditionList.storable(decision.message()),
+                        steps.stream().limit(MOST_STEPS).toList(),
+                        steps.size()));
+    }
+
+    /** Only the pass knows for how long the cluster has rested, and only the pass forgets earlier steps. */
+    private static RepairDecision decision(RepairSituation s) {
+        RepairRecord record = s.mode() == PlacementMode.KEEP
+                ? RepairRecord.NONE.with(s.record().change())
+                : s.record().withoutOldAttempts(s.now());
+        return new RepairPlanner(new RepairSituation(
+                        s.cluster(), s.mode(), record, s.manager(), s.busy(), Duration.ZERO, s.now()))
+                .decide();
+    }
+
+    /** Returns whether the operator goes on without a person. */
+    static boolean proceeds(Repair repair) {
+        return !repair.placement().equals(PlacementMode.KEEP.text())
+                && !repair.steps().isEmpty()
+                && Set.of(RepairReason.WaitingForRest.name(), RepairReason.Repairing.name())
+                        .contains(repair.reason());
+    }
+
+    /** Returns a warning if a person has to act, and the last status has not said so. */
+    static Optional<Kubernetes.Event> warning(Optional<ProtectedClusterStatus> before, ProtectedClusterStatus after) {
+        Optional<String> known = before.map(ProtectedClusterStatus::repair).map(Repair::reason);
+        return Optional.ofNullable(after.repair())
+                .filter(repair -> NEED_PERSON.contains(repair.reason()) && !known.equals(Optional.of(repair.reason())))
+                .map(repair -> EventReason.NotRepaired.event(
+                        repair.reason() + ": " + repair.message(),
+                        before.map(ProtectedClusterStatus::checkedAt).orElse("")));
+    }
+}

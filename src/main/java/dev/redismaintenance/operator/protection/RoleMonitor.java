@@ -1,0 +1,99 @@
+package dev.redismaintenance.operator.protection;
+
+import dev.redismaintenance.cluster.node.NodeRow;
+import dev.redismaintenance.cluster.view.Member;
+import dev.redismaintenance.operator.observe.ClusterOverview;
+import dev.redismaintenance.server.Endpoint;
+import dev.redismaintenance.server.ServerException;
+import dev.redismaintenance.server.Servers;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Notices a failover in one cluster, which changes nothing in Kubernetes. It asks one server for its {@code CLUSTER NODES}, and compares
+ * the answer with that of the last check. Any thread may use it.
+ */
+final class RoleMonitor {
+    /** A verdict follows a failover within 30 seconds. The rest is for the check, and for the turn of the other operator pod. */
+    private static final Duration INTERVAL = Duration.ofSeconds(10);
+
+    private record Roles(Endpoint server, Set<List<Object>> nodes) {}
+
+    private final Servers servers;
+    private Optional<Roles> known = Optional.empty();
+    private boolean checked;
+    private boolean asking;
+    private Instant next;
+
+    /** @param spread tells the clusters apart, so that they are not all asked in the same second */
+    RoleMonitor(Servers servers, Instant now, int spread) {
+        this.servers = servers;
+        this.next = now.plusSeconds(INTERVAL.toSeconds() + Math.floorMod(spread, INTERVAL.toSeconds()));
+    }
+
+    synchronized void compareWith(ClusterOverview.Seen seen) {
+        checked = true;
+        known = seen.view().all().stream()
+                .filter(node -> node.reachable() && !node.isolated() && !node.failing())
+                .min(Comparator.comparing(Member::voter))
+                .map(node -> new Roles(
+                        seen.endpoints().get(node.id()),
+                        roles(node.report().orElseThrow().rows())));
+    }
+
+    /** Returns whether {@link #hasChanged} is due. The caller then has to call that. */
+    synchronized boolean starts(Instant now) {
+        boolean due = !asking && !now.isBefore(next);
+        if (due) {
+            asking = true;
+            next = now.plus(INTERVAL);
+        }
+        return due;
+    }
+
+    /** A process that has left all checks to the other operator pod has nothing to compare with, and asks for a check of its own. */
+    boolean hasChanged() {
+        Optional<Roles> before = known();
+        Optional<Roles> after = before;
+        try {
+            after = before.map(roles -> new Roles(roles.server(), ask(roles.server())));
+        } finally {
+            replace(before, after);
+        }
+        return !after.equals(before) || !wasChecked();
+    }
+
+    /** A server that does not answer lists no node, which is a change too. */
+    private Set<List<Object>> ask(Endpoint server) {
+        try {
+            return roles(servers.rows(server));
+        } catch (ServerException e) {
+            return Set.of();
+        }
+    }
+
+    private static Set<List<Object>> roles(List<NodeRow> rows) {
+        return rows.stream()
+                .filter(row -> !row.handshake())
+                .map(row -> List.<Object>of(row.id(), row.primary(), row.slots().isEmpty(), row.failed()))
+                .collect(Collectors.toSet());
+    }
+
+    private synchronized Optional<Roles> known() {
+        return known;
+    }
+
+    private synchronized boolean wasChecked() {
+        return checked;
+    }
+
+    private synchronized void replace(Optional<Roles> before, Optional<Roles> after) {
+        asking = false;
+        known = known.equals(before) ? after : known;
+    }
+}

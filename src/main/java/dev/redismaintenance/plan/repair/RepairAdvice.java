@@ -1,0 +1,147 @@
+package dev.redismaintenance.plan.repair;
+
+import dev.redismaintenance.cluster.Role;
+import dev.redismaintenance.cluster.node.NodeRow;
+import dev.redismaintenance.cluster.node.Setting;
+import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.text.ShellText;
+import dev.redismaintenance.cluster.view.ClusterView;
+import dev.redismaintenance.cluster.view.Member;
+import dev.redismaintenance.plan.CliCommand;
+import dev.redismaintenance.plan.FailureDomain;
+import dev.redismaintenance.plan.WorkerLoss;
+import dev.redismaintenance.plan.replica.RepairChecks;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Writes the next steps of a repair as commands for a person. They have the order and the waits of the operator's own steps. */
+public record RepairAdvice(FailureDomain domain) {
+    /** The verdict names the rest when these are done. */
+    private static final int MOST_COMMANDS = 4;
+
+    /** Two elections at a time can spoil each other. */
+    private static final String PAUSE = "; sleep 5; ";
+
+    /** Returns sentences without the last full stop. */
+    public String of(ClusterView view, RepairPlan plan) {
+        if (plan.changes().isEmpty()) {
+            return unfitReplica(view).orElseGet(() -> otherwise(view));
+        }
+        return plan.changes().getFirst() instanceof PlacementChange.Copies copies ? copies(copies) : failovers(plan);
+    }
+
+    private static String failovers(RepairPlan plan) {
+        return "Fail over, which pauses the writes of a shard for milliseconds: "
+                + plan.changes().stream()
+                        .takeWhile(PlacementChange.Failover.class::isInstance)
+                        .limit(MOST_COMMANDS)
+                        .map(change ->
+                                CliCommand.on(List.of(((PlacementChange.Failover) change).to()), "CLUSTER FAILOVER"))
+                        .collect(Collectors.joining(PAUSE));
+    }
+
+    private static String copies(PlacementChange.Copies copies) {
+        String gap = copies.second()
+                .filter(last -> copies.withoutReplica())
+                .map(last -> ", and " + last.primary().name() + " has no replica until both have ended")
+                .orElse("");
+        return "Attach replicas to other shards. Each command waits for its copy" + gap + ": "
+                + Stream.concat(
+                                Stream.of(attach(copies.first(), copies.second().isPresent())),
+                                copies.second().map(last -> attach(last, false)).stream())
+                        .collect(Collectors.joining(" && "));
+    }
+
+    private static String attach(PlacementChange.Attachment attachment, boolean first) {
+        return CliCommand.script(
+                List.of(attachment.node()),
+                "",
+                true,
+                cli -> "c() { " + cli + " \"$@\"; }; " + script(attachment, first));
+    }
+
+    /**
+     * A replica becomes an empty primary first, so that it cannot be elected before its copy. A verdict can be old, so the script begins
+     * with a check of the primary.
+     */
+    private static String script(PlacementChange.Attachment attachment, boolean first) {
+        Member node = attachment.node();
+        String id = attachment.primary().id().value();
+        String replicate = "c CLUSTER REPLICATE " + id + " | grep -q OK";
+        String copied = "until c INFO replication | grep -q master_link_status:up; do sleep 1; done";
+        if (!NodeMoves.needsReset(node)) {
+            String isPrimary = "c CLUSTER NODES | grep -q \"^" + id + " .*master\" && ";
+            return (node.role() == Role.REPLICA ? isPrimary + "c CLUSTER REPLICATE NO ONE | grep -q OK && " : "")
+                    + replicate + " && " + copied;
+        }
+        NodeRow primary = node.row(attachment.primary().id())
+                .orElseGet(() -> attachment.primary().report().orElseThrow().own());
+        String pin = "c CONFIG SET " + Setting.ALLOW_REPLICA_MIGRATION;
+        boolean pins = first && NodeMoves.needsPin(node);
+        return "c CLUSTER NODES | grep \"^" + id + " .*master\" | grep -qF "
+                + ShellText.quote(" " + primary.address().host() + ":")
+                + " && c CLUSTER RESET SOFT | grep -q OK && " + (pins ? pin + " no && " : "")
+                + "c CLUSTER MEET " + ShellText.quote(primary.address().host()) + " "
+                + primary.address().port() + " " + primary.busPort()
+                + " && until " + replicate + "; do sleep 1; done && " + copied + (pins ? " && " + pin + " yes" : "");
+    }
+
+    /** Returns the primaries of the first few risks. */
+    private List<Member> atRisk(ClusterView view) {
+        return WorkerLoss.worstFirst(WorkerLoss.positions(view), domain).stream()
+                .flatMap(risk -> risk.pods().stream())
+                .flatMap(pod -> view.ofPod(pod).filter(Member::voter).stream())
+                .distinct()
+                .limit(MOST_COMMANDS)
+                .toList();
+    }
+
+    /** Names a replica that is in the right place, but cannot take over. Moving a pod would not help then. */
+    private Optional<String> unfitReplica(ClusterView view) {
+        return atRisk(view).stream()
+                .flatMap(primary -> view.replicasOf(primary.id()).stream()
+                        .filter(replica -> !domain.of(replica).equals(domain.of(primary)))
+                        .flatMap(replica -> RepairChecks.againstPromotion(replica, primary)
+                                .map(why -> "A failover has to wait, because the replica " + replica.name() + " " + why)
+                                .stream()))
+                .findFirst();
+    }
+
+    private String otherwise(ClusterView view) {
+        String kind = domain.kind();
+        if (WorkerLoss.mostPrimaries((int) view.voters().count()) == 0) {
+            return "Add shards: only a cluster of three or more can elect a replica";
+        }
+        Optional<Member> replica = atRisk(view).stream()
+                .flatMap(primary -> view.replicasOf(primary.id()).stream())
+                .filter(Member::available)
+                .findFirst();
+        if (replica.isEmpty()
+                || atRisk(view).stream()
+                        .anyMatch(primary -> view.replicasOf(primary.id()).isEmpty())) {
+            return "Give each shard a replica that does not share its " + kind;
+        }
+        String spread = "Spread the pods of each shard over three " + kind
+                + "s, with an anti-affinity or a topology spread constraint";
+        if (!domain.equals(FailureDomain.WORKER)) {
+            return spread;
+        }
+        return spread + ". If no volume binds the replica " + replica.get().name()
+                + " to its worker, this moves it, and its shard lacks it meanwhile: " + move(replica.get());
+    }
+
+    /** A verdict can be minutes old, and a deletion is never refused. So the command first asks whether the pod is still a replica. */
+    private static String move(Member replica) {
+        PodFacts pod = replica.pod().orElseThrow();
+        String worker = ShellText.quote(pod.kubernetesNode().orElse(""));
+        String delete = "kubectl delete pod " + pod.name() + " -n "
+                + pod.reach().container().namespace();
+        String move = pod.nodeClosed()
+                ? delete
+                : "kubectl cordon " + worker + "; " + delete + PAUSE + "kubectl uncordon " + worker;
+        return "if " + CliCommand.on(List.of(replica), "INFO replication") + " | grep -q master_link_status:up; then "
+                + move + "; else echo 'The pod is no replica in sync, so wait for the next verdict'; fi";
+    }
+}

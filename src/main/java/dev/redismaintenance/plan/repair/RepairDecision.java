@@ -1,0 +1,30 @@
+package dev.redismaintenance.plan.repair;
+
+import dev.redismaintenance.cluster.view.RepairRecord;
+import dev.redismaintenance.plan.Step;
+import java.util.Optional;
+
+/** What the repair of a placement does next. Each message is a sentence without the last full stop. */
+public sealed interface RepairDecision {
+    RepairReason reason();
+
+    String message();
+
+    /** The record is stored, and then the step is taken. Without a step, only the record changes. */
+    record Act(RepairRecord record, Optional<Step> step, String message) implements RepairDecision {
+        Act(RepairRecord record, Step step, String message) {
+            this(record, Optional.of(step), message);
+        }
+
+        @Override
+        public RepairReason reason() {
+            return RepairReason.Repairing;
+        }
+    }
+
+    /** Something has to change first, by itself or by a person. */
+    record Wait(RepairReason reason, String message) implements RepairDecision {}
+
+    /** Nothing is to be done until the cluster or its annotation changes. */
+    record Done(RepairReason reason, String message) implements RepairDecision {}
+}

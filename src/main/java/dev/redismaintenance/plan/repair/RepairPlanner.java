@@ -1,0 +1,213 @@
+package dev.redismaintenance.plan.repair;
+
+import dev.redismaintenance.cluster.NodeId;
+import dev.redismaintenance.cluster.pod.PlacementMode;
+import dev.redismaintenance.cluster.view.ClusterView;
+import dev.redismaintenance.cluster.view.Member;
+import dev.redismaintenance.cluster.view.RepairRecord;
+import dev.redismaintenance.gate.UnavailableNodes;
+import dev.redismaintenance.plan.Decision;
+import dev.redismaintenance.plan.Decisions;
+import dev.redismaintenance.plan.Reason;
+import dev.redismaintenance.plan.Situation;
+import dev.redismaintenance.plan.Step;
+import dev.redismaintenance.plan.member.OutdatedNodeAddresses;
+import dev.redismaintenance.plan.pod.FailoverPacing;
+import dev.redismaintenance.plan.replica.Candidates;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Decides the next step of a repair. It plans anew from each observation, and only two moves that belong together are stored. */
+public record RepairPlanner(RepairSituation s) {
+    /** The name of the repair where a maintenance has its own. No resource can have it. */
+    public static final String NAME = "the repair of the placement";
+
+    private static final int MOST_ATTEMPTS = 2;
+
+    public RepairDecision decide() {
+        if (s.record().change().isPresent()) {
+            return new MovePlanner(s, s.record().change().get()).decide();
+        }
+        RepairRecord remembered =
+                s.mode() == PlacementMode.KEEP ? RepairRecord.NONE : s.record().withoutOldAttempts(s.now());
+        if (!remembered.equals(s.record())) {
+            return new RepairDecision.Act(remembered, Optional.empty(), "The earlier steps are forgotten");
+        }
+        if (s.busy().isPresent() || s.view().blind()) {
+            return waitForRest(RestCheck.disturbance(s).orElseThrow());
+        }
+        RepairPlan plan = allowed(s.view());
+        return plan.changes().isEmpty() ? withoutStep() : next(plan.changes().getFirst());
+    }
+
+    /** Returns the steps that are left. If the annotation allows none, these are the steps that {@code repair} would allow. */
+    public List<String> steps() {
+        Optional<MovePlanner> moves = s.record().change().map(change -> new MovePlanner(s, change));
+        ClusterView after = moves.map(MovePlanner::viewAfter).orElse(s.view());
+        RepairPlan plan = allowed(after);
+        RepairPlan shown = plan.changes().isEmpty()
+                ? PlacementRepair.plan(after, s.manager().isEmpty())
+                : plan;
+        return Stream.concat(moves.stream().flatMap(planner -> planner.steps().stream()), shown.steps().stream())
+                .toList();
+    }
+
+    private RepairPlan allowed(ClusterView view) {
+        return s.mode() == PlacementMode.KEEP
+                ? new RepairPlan(List.of(), false)
+                : PlacementRepair.plan(view, s.mayCopy());
+    }
+
+    private RepairDecision withoutStep() {
+        if (!PlacementRepair.isNeeded(s.view())) {
+            return new RepairDecision.Done(RepairReason.NotNeeded, "The placement needs no repair");
+        }
+        if (!s.mayCopy()
+                && !PlacementRepair.plan(s.view(), s.manager().isEmpty())
+                        .changes()
+                        .isEmpty()) {
+            return new RepairDecision.Done(
+                    RepairReason.OnlyReported,
+                    "The operator takes these steps if you set " + PlacementMode.ANNOTATION + "=repair");
+        }
+        String copies = s.manager()
+                .map(name -> ", and the operator that manages " + name + " decides which shard a pod has")
+                .orElse(", and no replica can change its shard without harm");
+        return RestCheck.disturbance(s)
+                .or(() -> RestCheck.unsettled(s.view()))
+                .filter(why -> s.mode() != PlacementMode.KEEP)
+                .map(RepairPlanner::waitForRest)
+                .orElse(new RepairDecision.Done(
+                        RepairReason.NoStepHelps, "No failover helps" + copies + ". See the condition Resilient"));
+    }
+
+    private RepairDecision next(PlacementChange change) {
+        Optional<String> unrest =
+                RestCheck.disturbance(s).or(() -> RestCheck.unsettled(s.view())).or(this::awaitedFailover);
+        if (unrest.isPresent()) {
+            return waitForRest(unrest.get());
+        }
+        RepairRecord.Attempt attempt = attempt(change);
+        if (s.record().attempts().stream().filter(attempt::repeats).count() >= MOST_ATTEMPTS) {
+            return new RepairDecision.Wait(
+                    RepairReason.StepUndone,
+                    "This step was undone or has failed twice, so the operator has stopped for a day: "
+                            + change.steps().getFirst() + ". To try again earlier, set " + PlacementMode.ANNOTATION
+                            + "=keep for a minute");
+        }
+        RepairDecision decision = switch (change) {
+            case PlacementChange.Failover failover -> failOver(failover, attempt);
+            case PlacementChange.Copies copies -> begin(copies, attempt);
+        };
+        Duration rest = RestCheck.before(change, s.view());
+        return decision instanceof RepairDecision.Act && s.rested().compareTo(rest) < 0
+                ? new RepairDecision.Wait(
+                        RepairReason.WaitingForRest,
+                        "The repair goes on when the cluster has rested for " + rest.toSeconds() + " s")
+                : decision;
+    }
+
+    private Optional<String> awaitedFailover() {
+        return s.record()
+                .recentFailover(s.now())
+                .flatMap(last -> s.view().member(last.node()))
+                .filter(node -> !node.voter())
+                .map(node -> node.name() + " has not taken over yet");
+    }
+
+    private RepairRecord.Attempt attempt(PlacementChange change) {
+        Member node = switch (change) {
+            case PlacementChange.Failover failover -> failover.to();
+            case PlacementChange.Copies copies -> copies.first().node();
+        };
+        return new RepairRecord.Attempt(
+                change instanceof PlacementChange.Failover,
+                node.id(),
+                node.report().orElseThrow().runId(),
+                s.now());
+    }
+
+    /** The checks may ask for a {@code CLUSTER MEET} first, which is no attempt. */
+    private RepairDecision failOver(PlacementChange.Failover failover, RepairRecord.Attempt attempt) {
+        Situation cluster = s.cluster();
+        Decision checked = OutdatedNodeAddresses.before(cluster, failover.to())
+                .orElseGet(() -> Candidates.handOver(
+                        cluster,
+                        failover.from(),
+                        failover.to(),
+                        UnavailableNodes.of(Set.of()),
+                        failover.from().id(),
+                        Reason.RestoringShards,
+                        failover.steps().getFirst()));
+        Decision paced = FailoverPacing.apply(checked, cluster, NAME, s.now());
+        if (paced instanceof Decision.Act act) {
+            RepairRecord record =
+                    act.step() instanceof Step.Handover ? s.record().plus(attempt) : s.record();
+            return new RepairDecision.Act(record, act.step(), act.message());
+        }
+        return held(paced);
+    }
+
+    /** Both moves are checked before the first, so that no shard is left without its replica. */
+    private RepairDecision begin(PlacementChange.Copies copies, RepairRecord.Attempt attempt) {
+        Situation cluster = s.cluster();
+        for (PlacementChange.Attachment one : copies.all()) {
+            List<String> lacking = NodeMoves.lacking(cluster, one.node());
+            if (!lacking.isEmpty()) {
+                return new RepairDecision.Wait(
+                        RepairReason.StepRefused,
+                        "The Redis user lacks +" + String.join(" +", lacking) + " on "
+                                + one.node().name() + ". Grant that");
+            }
+            Set<NodeId> touched = Stream.concat(Stream.of(one.primary().id()), one.node().primary().stream())
+                    .collect(Collectors.toSet());
+            Decision checked = Decisions.copy(
+                    cluster,
+                    one.node(),
+                    one.primary(),
+                    UnavailableNodes.of(Set.of()),
+                    touched,
+                    Reason.RestoringShards,
+                    one.text());
+            if (!(checked instanceof Decision.Act)) {
+                return held(checked);
+            }
+            cluster = cluster.with(cluster.view()
+                    .afterReplicate(one.node().id(), Optional.of(one.primary().id())));
+        }
+        boolean pinned =
+                copies.second().isPresent() && NodeMoves.needsPin(copies.first().node());
+        RepairRecord.Change change = new RepairRecord.Change(
+                move(copies.first()),
+                copies.second().map(this::move),
+                RepairRecord.Phase.PREPARED,
+                pinned,
+                s.now(),
+                s.now());
+        return new RepairDecision.Act(
+                s.record().plus(attempt).with(Optional.of(change)),
+                Optional.empty(),
+                copies.steps().getFirst());
+    }
+
+    private RepairRecord.Move move(PlacementChange.Attachment attachment) {
+        return new RepairRecord.Move(
+                attachment.node().id(),
+                NodeMoves.slotOf(attachment.primary()),
+                s.view().primaryOf(attachment.node().id()).filter(Member::voter).map(NodeMoves::slotOf));
+    }
+
+    private static RepairDecision held(Decision decision) {
+        return decision instanceof Decision.Refuse
+                ? new RepairDecision.Wait(RepairReason.StepRefused, "The next step is refused. " + decision.message())
+                : new RepairDecision.Wait(RepairReason.Repairing, "The next step waits: " + decision.message());
+    }
+
+    private static RepairDecision waitForRest(String why) {
+        return new RepairDecision.Wait(RepairReason.WaitingForRest, "The repair waits, because " + why);
+    }
+}

@@ -1,0 +1,50 @@
+package dev.redismaintenance.snapshot;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import dev.redismaintenance.cluster.NodeId;
+import dev.redismaintenance.cluster.view.RepairRecord;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The annotation in which a repair is stored. */
+class RepairTextTest {
+    private static final String A = "a".repeat(40);
+    private static final String B = "b".repeat(40);
+    private static final String TEXT = """
+            move %1$s 5461 -
+            move %2$s 0 5461
+            change FIRST_SENT true 2026-01-01T00:00:00Z 2026-01-01T00:00:01Z
+            failover %2$s 2025-12-31T23:00:00Z run-1
+            attachment %1$s 2026-01-01T00:00:00Z run-2""".formatted(A, B);
+
+    @Test
+    void a_stored_record_is_read_whole_and_written_as_it_was() {
+        RepairRecord record = RepairText.read(TEXT);
+
+        assertEquals(
+                Optional.of(new RepairRecord.Move(new NodeId(B), 0, Optional.of(5461))),
+                record.change().orElseThrow().second());
+        assertEquals(TEXT, RepairText.write(record));
+    }
+
+    @Test
+    void a_line_of_a_later_version_is_skipped() {
+        assertEquals(RepairText.read(TEXT), RepairText.read("budget 3\n" + TEXT));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "move",
+                "move x 1 -",
+                "change FIRST_SENT true 2026-01-01T00:00:00Z 2026-01-01T00:00:00Z",
+                "failover a b c"
+            })
+    void a_damaged_line_is_refused(String text) {
+        assertThrows(IllegalArgumentException.class, () -> RepairText.read(text));
+    }
+}
