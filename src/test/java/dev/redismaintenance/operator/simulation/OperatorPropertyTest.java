@@ -126,6 +126,8 @@ class OperatorPropertyTest {
             2_000_269L, // a moved replica lost its files after its new primary had failed over, and was sent back
             2_000_278L, // a wait for a replica with a local volume did not name the uncordon
             2_000_358L, // neither did the refusal for a last copy
+            3_000_011L, // the servers moved a replica to a shard without one during a swap, and another shard lost its
+            // own
             1_200_271L // a drain and an update asked in turns, and every second refusal named no cause
             );
 
@@ -137,7 +139,7 @@ class OperatorPropertyTest {
 
     private static final int SMALLEST_SAMPLE = 20;
 
-    private static final Seeds SEEDS = new Seeds(2_000_001, 500, FAILED_ONCE, SMALLEST_SAMPLE);
+    private static final Seeds SEEDS = new Seeds(3_000_001, 500, FAILED_ONCE, SMALLEST_SAMPLE);
 
     /** Each state has to be reached by one in so many cases, and at least once. */
     private static final int RAREST = 50;

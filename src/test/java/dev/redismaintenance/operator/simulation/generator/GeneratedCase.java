@@ -1,8 +1,13 @@
 package dev.redismaintenance.operator.simulation.generator;
 
+import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.cluster.pod.DisruptionApproval;
 import dev.redismaintenance.memory.Call;
+import dev.redismaintenance.operator.loop.LoopListener;
 import dev.redismaintenance.operator.simulation.world.Activity;
+import dev.redismaintenance.operator.simulation.world.ProtectionReports;
+import dev.redismaintenance.plan.Decision;
+import dev.redismaintenance.plan.Step;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -10,6 +15,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -34,7 +40,17 @@ public final class GeneratedCase {
     /** Lower seeds have no deletions, so that the seeds that have found a fault keep their cases. */
     private static final long FIRST_SEED_WITH_DELETIONS = 2_000_000;
 
+    /** Lower seeds have no repair of the placement, for the same reason. */
+    private static final long FIRST_SEED_WITH_REPAIR = 3_000_000;
+
+    /** A spare is used after five minutes, and each further change takes seconds. */
+    private static final int LONGEST_REPAIR = 500;
+
     private final Run run;
+    private final Map<String, String> placements = new TreeMap<>();
+    private final int restBeforeEvents;
+    private final RepairIsSafe repairs;
+    private boolean repairing;
     private final Dice events;
     private final boolean withDeletions;
     private final Refusals refusals;
@@ -49,8 +65,28 @@ public final class GeneratedCase {
 
     private GeneratedCase(long seed, boolean withOperator) {
         Dice dice = new Dice(seed);
-        run = Layout.draw(dice.part());
+        run = Layout.draw(dice.part(), seed >= FIRST_SEED_WITH_REPAIR);
         events = dice.part();
+        Dice ofRepair = dice.part();
+        if (seed >= FIRST_SEED_WITH_REPAIR) {
+            run.withShards()
+                    .forEach(cluster -> placements.put(
+                            cluster.name, ofRepair.any(List.of("keep", "failover", "repair", "repair", "repair"))));
+        }
+        // the first step follows after 20 seconds, so the first events meet it in many cases
+        restBeforeEvents = placements.isEmpty() ? 0 : ofRepair.between(0, 30);
+        repairs = new RepairIsSafe(run);
+        run.namespace.watchedBy(new LoopListener() {
+            @Override
+            public void decided(NodeMaintenance resource, Decision decision) {
+                repairing = false;
+            }
+
+            @Override
+            public void repairStep(Step step) {
+                repairing = true;
+            }
+        });
         withDeletions = seed >= FIRST_SEED_WITH_DELETIONS;
         run.withOperator = withOperator;
         refusals = new Refusals(run);
@@ -65,12 +101,16 @@ public final class GeneratedCase {
                         new OwnersLayoutStays(run),
                         new StatusIsTrue(run),
                         verdicts,
+                        repairs,
                         administrator)
                 : List.of();
         if (!withOperator) {
             run.namespace.removeOperator();
         }
-        run.namespace.checkWith(() -> oracles.forEach(Oracle::afterStep));
+        run.namespace.checkWith(() -> {
+            repairing = false;
+            oracles.forEach(Oracle::afterStep);
+        });
         run.namespace.pods.scheduler().beforeEviction(this::stops);
         run.clusters.forEach(cluster -> cluster.servers.onCall(call -> called(cluster, call)));
     }
@@ -112,7 +152,13 @@ public final class GeneratedCase {
     private void called(TrueCluster cluster, Call call) {
         if (call.changes()) {
             cluster.podAt(call.host())
-                    .ifPresent(pod -> oracles.forEach(oracle -> oracle.beforeCommand(cluster, pod, call)));
+                    .ifPresent(pod -> oracles.forEach(oracle -> {
+                        if (repairing) {
+                            oracle.beforeRepair(cluster, pod, call);
+                        } else {
+                            oracle.beforeCommand(cluster, pod, call);
+                        }
+                    }));
         }
     }
 
@@ -120,8 +166,12 @@ public final class GeneratedCase {
     private boolean play(Activity granted) {
         seconds(SETTLED);
         if (run.withOperator) {
-            verdicts.takeVerdicts();
+            ProtectionReports reports = verdicts.takeVerdicts();
+            if (!placements.isEmpty()) {
+                repairs.annotate(reports, placements);
+            }
         }
+        seconds(restBeforeEvents);
         run.beginEvents();
         Events.draw(run, events, granted);
         if (withDeletions) {
@@ -146,6 +196,7 @@ public final class GeneratedCase {
             return false;
         }
         administrator.promoteOrphanedReplicas();
+        finishRepairs();
         seconds(REST / 2);
         int changes = progress;
         seconds(REST);
@@ -207,6 +258,17 @@ public final class GeneratedCase {
             }
         }
         return isAtRest();
+    }
+
+    /** The verdict that shows a repair follows the last change within 30 seconds. */
+    private void finishRepairs() {
+        int idle = 0;
+        for (int passed = 0;
+                run.withOperator && !placements.isEmpty() && idle < 2 * REST && passed < LONGEST_REPAIR;
+                passed++) {
+            second();
+            idle = repairs.hasWork() ? 0 : idle + 1;
+        }
     }
 
     private boolean isAtRest() {

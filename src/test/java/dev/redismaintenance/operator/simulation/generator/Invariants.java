@@ -41,6 +41,11 @@ record Invariants(Run run) implements Oracle {
     }
 
     @Override
+    public void beforeRepair(TrueCluster cluster, String pod, Call call) {
+        beforeCommand(cluster, pod, call);
+    }
+
+    @Override
     public void atEnd() {
         SharedNamespace namespace = run.namespace;
         List<String> left = new ArrayList<>(namespace.kubernetes.snapshotNames());

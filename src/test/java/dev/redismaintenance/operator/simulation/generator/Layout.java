@@ -24,15 +24,19 @@ final class Layout {
     private final Dice dice;
     private final List<String> workers;
 
-    private Layout(Dice dice) {
+    /** Whether half of the clusters have their pods on any worker, so that their placement needs a repair. */
+    private final boolean careless;
+
+    private Layout(Dice dice, boolean careless) {
         this.dice = dice;
+        this.careless = careless;
         workers = IntStream.range(0, dice.any(List.of(3, 3, 3, 4, 4, 5, 6)))
                 .mapToObj(i -> "worker-" + i)
                 .toList();
     }
 
-    static Run draw(Dice dice) {
-        return new Layout(dice).draw();
+    static Run draw(Dice dice, boolean careless) {
+        return new Layout(dice, careless).draw();
     }
 
     private Run draw() {
@@ -64,7 +68,7 @@ final class Layout {
                 .limit(dice.oneIn(5) ? 4 : 3)
                 .toList();
         Topology plain = Topology.of(replicas, dice.oneIn(5) ? 1 : 0);
-        boolean spread = regular || !dice.oneIn(3);
+        boolean spread = careless ? dice.oneIn(2) : regular || !dice.oneIn(3);
         List<String> places = dice.shuffled(workers);
         Map<String, String> machines = new HashMap<>();
         List<List<String>> shards = new ArrayList<>();

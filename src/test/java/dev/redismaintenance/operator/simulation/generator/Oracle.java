@@ -13,6 +13,9 @@ interface Oracle {
     /** The operator sends this command to the server of this pod. It has not had its effect yet. */
     default void beforeCommand(TrueCluster cluster, String pod, Call call) {}
 
+    /** The same for a command of the repair of a placement. */
+    default void beforeRepair(TrueCluster cluster, String pod, Call call) {}
+
     /** The webhook has let this pod go, or the operator evicts it. It still runs. */
     default void beforeStop(TrueCluster cluster, String pod) {}
 

@@ -20,6 +20,9 @@ public enum Rule {
     STATUS_IS_TRUE,
     /** The verdict {@code Drainable} is what a drain then meets. */
     VERDICT_IS_TRUE,
+    /** A repair acts only as its annotation allows, on a cluster at risk, with one copy at a time. It keeps each safe shard safe. */
+    REPAIR_IS_SAFE,
+
     /** Every request and maintenance ends, nothing is left behind, and the operator comes to rest. */
     EVERYTHING_ENDS,
     /** The cluster ends with no fewer copies, and has lost no more writes, than after the same events without the operator. */

@@ -19,6 +19,9 @@ public enum State {
     OWNER_ACTS_DURING_MAINTENANCE,
     PERSON_ENDS_HOLD,
     VERDICT_COMPARED,
+    REPAIR_FAILS_OVER,
+    REPAIR_COPIES,
+
     /** The same events have cost a copy or a write without the operator. */
     HARM_WITHOUT_OPERATOR
 }

@@ -2,6 +2,7 @@ package dev.redismaintenance.operator.simulation.generator;
 
 import dev.redismaintenance.api.ConditionStatus;
 import dev.redismaintenance.api.ProtectedClusterStatus;
+import dev.redismaintenance.memory.Call;
 import dev.redismaintenance.operator.simulation.world.ProtectionReports;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -24,7 +25,7 @@ final class VerdictIsTrue implements Oracle {
     }
 
     /** Lets the operator check all clusters once. That must change nothing. */
-    void takeVerdicts() {
+    ProtectionReports takeVerdicts() {
         ProtectionReports reports = new ProtectionReports(run.namespace).monitor(true);
         for (int i = 0; i < FIRST_CHECK_WITHIN && reports.writes < run.clusters.size(); i++) {
             run.second();
@@ -45,6 +46,13 @@ final class VerdictIsTrue implements Oracle {
                         worker.name(), worker, (a, b) -> a.drainable() == ConditionStatus.False ? a : b));
         run.clusters.forEach(cluster ->
                 cluster.members(TrueCluster.SPARE).forEach(pod -> withSpare.add(run.namespace.pods.machineOf(pod))));
+        return reports;
+    }
+
+    @Override
+    public void beforeRepair(TrueCluster cluster, String pod, Call call) {
+        // the verdicts were about another placement
+        compared = true;
     }
 
     @Override
