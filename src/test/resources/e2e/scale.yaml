@@ -36,7 +36,7 @@ spec:
           readinessProbe: { tcpSocket: { port: 6379 }, periodSeconds: 2 }
           # The hook acts only in a container that has this file, so that the same pods serve the operator and the hook.
           lifecycle: { preStop: { exec: { command: [sh, -c, "[ ! -e ${HOOK_SWITCH} ] || exec sh /prestop/prestop.sh"] } } }
-          resources: { requests: { cpu: 50m, memory: 64Mi }, limits: { memory: 256Mi } }
+          resources: { requests: { cpu: 50m, memory: 64Mi }, limits: { memory: ${MEMORY} } }
           volumeMounts: [{ name: data, mountPath: /data }, { name: prestop, mountPath: /prestop, readOnly: true }]
       volumes: [{ name: prestop, configMap: { name: prestop } }]
   volumeClaimTemplates:

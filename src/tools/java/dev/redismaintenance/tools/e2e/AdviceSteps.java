@@ -174,6 +174,13 @@ record AdviceSteps(HoldSteps steps) {
                         byWorker.stream().map(pods -> pods.get(1)).toList(),
                         SMALL);
         cluster().protect();
+        // each verdict has one swap, and three shards need two
+        String first = verdict("Resilient", "ShardOnOneWorker");
+        Advice.follow(first);
+        Polling.untilNothing(
+                "the next swap",
+                TIMEOUT,
+                () -> Optional.of(verdict("Resilient", "ShardOnOneWorker")).filter(first::equals));
         Advice.follow(verdict("Resilient", "ShardOnOneWorker"));
         verdict("Resilient", "SurvivesZone");
         cluster()

@@ -46,6 +46,7 @@ public final class E2e {
         String restraint;
         String stops;
         String soak;
+        String placements;
         try (KubernetesClient client = new KubernetesClientBuilder().build(); Installation installation = Installation.of(client, options)) {
             E2e e2e = new E2e(installation);
             if (options.stories().stream().anyMatch(story -> !story.usesWebhook())) {
@@ -64,13 +65,14 @@ public final class E2e {
             releases = e2e.releases(client, options);
             restraint = e2e.restraint(client, options);
             stops = e2e.stops(client, options);
+            placements = e2e.placements(client, options);
             soak = e2e.soak(client, options);
             failures = e2e.failures;
             installation.show();
         }
         String text = results.text() + SickResult.table(sick) + DisruptionResult.table(disruptions) + HoldScenario.table(holds)
                 + verdicts + releases
-                + restraint + stops + soak + loops + costs
+                + restraint + stops + placements + soak + loops + costs
                 + comparisons.stream().map(Comparison::text).collect(Collectors.joining()) + ClientResult.tables(clients)
                 + scale.stream().map(report -> "\n### " + report.scaleCase().text() + "\n" + report.text()).collect(Collectors.joining());
         Files.writeString(Options.TABLE, text);
@@ -187,6 +189,13 @@ public final class E2e {
         scenario.end();
         results.forEach(result -> failures.addAll(result.violations()));
         return StopResult.table(results);
+    }
+
+    private String placements(KubernetesClient client, Options options) {
+        List<PlacementResult> results = options.placementCases().stream().filter(one -> options.stories().contains(ScenarioKind.PLACEMENT))
+                .flatMap(one -> tried(one.text(), () -> new PlacementScenario(client, options, one).run(installation)).stream()).toList();
+        results.forEach(result -> failures.addAll(result.violations()));
+        return PlacementResult.table(results);
     }
 
     private String soak(KubernetesClient client, Options options) {

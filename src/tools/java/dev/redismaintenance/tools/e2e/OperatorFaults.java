@@ -34,8 +34,12 @@ record OperatorFaults(OperatorPods operator, Optional<String> power) {
     }
 
     private void signal(Pod pod, String signal) {
-        String program =
-                power.orElseThrow(() -> new IllegalStateException("a signal to an operator pod needs E2E_POWER"));
+        signal(power, pod, signal);
+    }
+
+    /** Sends the signal to the first container of any pod. */
+    static void signal(Optional<String> power, Pod pod, String signal) {
+        String program = power.orElseThrow(() -> new IllegalStateException("a signal to a pod needs E2E_POWER"));
         String container =
                 pod.getStatus().getContainerStatuses().get(0).getContainerID().replaceFirst(".*://", "");
         Cli.say("# %s to %s", signal, pod.getMetadata().getName());

@@ -28,6 +28,7 @@ import java.util.Optional;
  * @param releaseCases {@code E2E_RELEASE_CASES}, of the story about releases
  * @param restraintCases {@code E2E_RESTRAINT_CASES}, of the story about restraint
  * @param stopCases    {@code E2E_STOP_CASES}, of the story about planned stops
+ * @param placementCases {@code E2E_PLACEMENT_CASES}, of the story about the repair of the placement
  * @param runs         {@code E2E_RUNS}, of each such case
  * @param bursts       {@code E2E_BURSTS}, of evictions in that story
  * @param earlierImage {@code E2E_EARLIER_IMAGE}, the operator from which that story upgrades
@@ -51,7 +52,8 @@ record Options(String operator, String java, List<ScenarioKind> stories, List<St
         List<Way> ways, List<PodLayout> layouts, List<DisruptionCase> cases, List<Protection> protections, List<ClientCase> clientCases,
         List<ScaleCase> scaleCases, List<LoopCase> loopCases,
         List<CostCase> costCases, List<HoldCase> holdCases,
-        List<ReleaseCase> releaseCases, List<RestraintCase> restraintCases, List<StopCase> stopCases, int runs,
+        List<ReleaseCase> releaseCases, List<RestraintCase> restraintCases, List<StopCase> stopCases,
+        List<PlacementCase> placementCases, int runs,
         int bursts, String earlierImage, Optional<String> earlierChart, long seed, int events,
         Optional<String> storageClass, int operations, int megabytes, int unrelated, int pause, boolean keep,
         boolean write, Optional<String> power, boolean disposable, String shell) {
@@ -72,7 +74,8 @@ record Options(String operator, String java, List<ScenarioKind> stories, List<St
                 constants(HoldCase.class, "E2E_HOLD_CASES", HoldCase.values()),
                 constants(ReleaseCase.class, "E2E_RELEASE_CASES", ReleaseCase.byDefault()),
                 constants(RestraintCase.class, "E2E_RESTRAINT_CASES", RestraintCase.values()),
-                constants(StopCase.class, "E2E_STOP_CASES", StopCase.values()), Integer.parseInt(text("E2E_RUNS", "3")),
+                constants(StopCase.class, "E2E_STOP_CASES", StopCase.values()),
+                constants(PlacementCase.class, "E2E_PLACEMENT_CASES", PlacementCase.values()), Integer.parseInt(text("E2E_RUNS", "3")),
                 Integer.parseInt(text("E2E_BURSTS", "100")),
                 text("E2E_EARLIER_IMAGE", "localhost/redis-maintenance-operator:earlier"), maybe("E2E_EARLIER_CHART"),
                 maybe("SEED").map(Long::parseLong).orElseGet(() -> Instant.now().getEpochSecond()), Integer.parseInt(text("EVENTS", "20")),

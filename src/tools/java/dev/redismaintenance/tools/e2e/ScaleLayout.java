@@ -6,6 +6,7 @@ import java.util.stream.IntStream;
 /** The clusters of a {@link ScaleTrial}. Each shard has a primary and one replica, and each worker has the same share of both. */
 enum ScaleLayout {
     SAMPLE(1, 6, 3),
+    FOUR_CLUSTERS(4, 6, 3),
     FIVE_CLUSTERS(5, 6, 3),
     LARGE(1, 30, 3),
     SIX_WORKERS(1, 12, 6);

@@ -8,7 +8,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Creates and inspects the clusters of a {@link ScaleLayout}. */
 final class ScaleServers {
@@ -38,18 +40,30 @@ final class ScaleServers {
     }
 
     State create(Optional<String> storageClass) {
+        return create(storageClass, "256Mi", List.of(), Shard::ring);
+    }
+
+    /**
+     * @param later further workers on which the pods may run, once these exist
+     * @param shardsOf chooses the shards from the pods of each worker
+     */
+    State create(
+            Optional<String> storageClass,
+            String memory,
+            List<String> later,
+            Function<List<List<String>>, List<Shard>> shardsOf) {
         Cli.say("# %s of %d pods, on %s", layout.clusterNames(), layout.podsPerCluster(), workers);
         Kube.in("create", "configmap", "prestop", "--from-file=k8s/prestop/prestop.sh");
         Kube.apply(layout.clusterNames().stream()
-                .map(name -> manifest(name, storageClass))
+                .map(name -> manifest(name, storageClass, memory, later))
                 .collect(Collectors.joining("---\n")));
         shards.clear();
         for (DirectCluster cluster : clusters(awaitReady())) {
-            List<Shard> ring = Shard.ring(workers.stream()
+            List<Shard> chosen = shardsOf.apply(workers.stream()
                     .map(worker -> namesOn(worker, cluster.pods()))
                     .toList());
-            cluster.form(ring);
-            shards.addAll(ring);
+            cluster.form(chosen);
+            shards.addAll(chosen);
         }
         return settled();
     }
@@ -84,6 +98,10 @@ final class ScaleServers {
 
     ClusterWatch watch() {
         return new ClusterWatch(client, all);
+    }
+
+    List<DirectCluster> clusters() {
+        return clusters(all.pods());
     }
 
     List<Shard> shards() {
@@ -124,7 +142,7 @@ final class ScaleServers {
                 .toList();
     }
 
-    private String manifest(String name, Optional<String> storageClass) {
+    private String manifest(String name, Optional<String> storageClass, String memory, List<String> later) {
         return Manifest.of(
                 "scale",
                 Map.of(
@@ -137,7 +155,9 @@ final class ScaleServers {
                         "BUDGET",
                         String.valueOf(layout.podsPerCluster() / 3),
                         "WORKERS",
-                        String.join(", ", workers),
+                        Stream.concat(workers.stream(), later.stream()).collect(Collectors.joining(", ")),
+                        "MEMORY",
+                        memory,
                         "HOOK_SWITCH",
                         HOOK_SWITCH,
                         "STORAGE_CLASS",

@@ -38,6 +38,7 @@ enum ScaleTrial {
     ScaleTrial hook() {
         return switch (layout) {
             case SAMPLE -> SAMPLE_HOOK;
+            case FOUR_CLUSTERS -> throw new IllegalStateException("no trial has the layout " + layout);
             case FIVE_CLUSTERS -> FIVE_HOOK;
             case LARGE -> LARGE_HOOK;
             case SIX_WORKERS -> TWO_WORKERS_HOOK;

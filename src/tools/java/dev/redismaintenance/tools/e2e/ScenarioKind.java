@@ -28,6 +28,8 @@ enum ScenarioKind {
     RESTRAINT,
     /** Runs each {@link StopCase}: every planned stop gets a handover. */
     STOPS,
+    /** Runs each {@link PlacementCase}: the operator repairs the placement. */
+    PLACEMENT,
     /** Runs random events in a {@link SoakScenario}. */
     SOAK,
     /** Checks the verdicts of ProtectedClusters in a {@link ProtectionScenario}. */
@@ -50,6 +52,7 @@ enum ScenarioKind {
                 || this == RELEASES
                 || this == RESTRAINT
                 || this == STOPS
+                || this == PLACEMENT
                 || this == LOOP
                 || this == COST
                 || this == SOAK;

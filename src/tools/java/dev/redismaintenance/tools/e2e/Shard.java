@@ -28,6 +28,11 @@ record Shard(String primary, String replica) {
                 .toList();
     }
 
+    /** Takes the replica of each primary from the same worker, which is the worst placement. */
+    static List<Shard> together(List<List<String>> pods) {
+        return pods.stream().flatMap(there -> ring(List.of(there)).stream()).toList();
+    }
+
     /** Returns a ring whose first primary is the last of these pods, which an update stops first. */
     static List<Shard> ringFromLast(List<Pod> pods) {
         String last = pods.get(pods.size() - 1).getMetadata().getName();

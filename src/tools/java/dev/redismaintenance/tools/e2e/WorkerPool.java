@@ -12,6 +12,7 @@ final class WorkerPool implements AutoCloseable {
     private final KubernetesClient client;
     private final Optional<String> power;
     private final List<String> added = new ArrayList<>();
+    private final List<String> removed = new ArrayList<>();
 
     WorkerPool(KubernetesClient client, Optional<String> power) {
         this.client = client;
@@ -26,6 +27,13 @@ final class WorkerPool implements AutoCloseable {
                 .map(node -> node.getMetadata().getName())
                 .sorted()
                 .toList();
+    }
+
+    /** Deletes a worker as the replacement of a node pool does. It returns when the pool is closed. */
+    void remove(String worker) {
+        removed.add(worker);
+        Cli.shown(power.orElseThrow(), "stop", worker);
+        Kube.typed("delete", "node", worker);
     }
 
     List<String> take(int count) {
@@ -57,6 +65,8 @@ final class WorkerPool implements AutoCloseable {
 
     @Override
     public void close() {
+        removed.forEach(worker -> Cli.shown(power.orElseThrow(), "start", worker));
+        removed.forEach(worker -> Cli.quiet(power.orElseThrow(), "ready", worker));
         for (String worker : added) {
             Cli.shown(power.orElseThrow(), "stop", worker);
             Kube.ctl("delete", "node", worker, "--ignore-not-found");
