@@ -65,6 +65,8 @@ class ReportIT {
     void every_server_tells_the_settings_it_has_and_the_backlog_in_bytes(Flavour flavour) throws Exception {
         try (LocalServer server = LocalServer.start(flavour)) {
             Set<String> known = new HashSet<>(Setting.READ);
+            // none of these servers has this setting yet
+            known.remove(Setting.REPLICA_PRIORITY);
             if (flavour.name().startsWith("REDIS")) {
                 known.removeAll(Setting.ANNOUNCE_CLIENT_IPS);
                 known.remove(Setting.FAILOVER_TIMEOUT);
