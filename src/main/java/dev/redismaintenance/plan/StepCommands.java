@@ -54,15 +54,25 @@ final class StepCommands {
 
     private static Set<String> of(Step step, ClusterView view) {
         if (step instanceof Step.RecordLoan lent) {
-            // the spare has to go home later
-            return lent.loan().former().isPresent()
-                    ? Set.of(REPLICATE)
-                    : toLetGo(lent.loan().spare(), view);
+            // the spare is detached when it goes home, or to another shard
+            return toLetGo(lent.loan().spare(), view);
         }
         if (step instanceof Step.LetGo letGo) {
             return toLetGo(letGo.node(), view);
         }
-        return step instanceof Step.Replicate ? Set.of(REPLICATE) : Set.of();
+        if (step instanceof Step.Replicate replicate) {
+            return changesShard(replicate, view) ? toLetGo(replicate.node(), view) : Set.of(REPLICATE);
+        }
+        return Set.of();
+    }
+
+    private static boolean changesShard(Step.Replicate step, ClusterView view) {
+        return view.member(step.node())
+                .flatMap(Member::primary)
+                .filter(id -> !id.equals(step.primary()))
+                .flatMap(view::member)
+                .filter(Member::voter)
+                .isPresent();
     }
 
     private static Set<String> toLetGo(NodeId node, ClusterView view) {

@@ -73,8 +73,10 @@ class CommandsDocTest {
                 "is begun or gone on with before it is granted: a failover amid somebody's migration that is not seen may lose its keys.",
                 "",
                 "A maintenance needs only the commands of its own steps. "
-                        + "That of a replica needs no `cluster|failover`, and only a spare needs",
-                "`cluster|reset`. A user without `acl|dryrun` can still hand over: "
+                        + "That of a replica needs no `cluster|failover`, and only a node that changes",
+                "its shard needs `cluster|reset`, before Valkey 9.",
+"",
+"A user without `acl|dryrun` can still hand over: "
                         + "`status.gates` then says that its permissions were not checked,",
                 "and a refused command stalls the maintenance until it is granted. "
                         + "Such a user moves no slots and borrows no spare, and its refused",

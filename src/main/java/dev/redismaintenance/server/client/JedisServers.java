@@ -39,7 +39,6 @@ public final class JedisServers implements Servers {
     private static final Command NODES = Command.of("CLUSTER", "NODES");
     private static final Command CANCEL_IN_VALKEY = Command.of("CLUSTER", "CANCELSLOTMIGRATIONS");
 
-    static final String UNKNOWN_NODE = "ERR Unknown node";
 
     private final Exchange exchange;
 
@@ -199,7 +198,7 @@ public final class JedisServers implements Servers {
 
     @Override
     public void replicate(Endpoint node, NodeId primary) throws ServerException {
-        requireOk(node, ReplicaAttachment.replicate(primary), ReplicaAttachment.attach(exchange, node, rows(node), primary));
+        Refusals.requireOk(node, ReplicaAttachment.replicate(primary), ReplicaAttachment.attach(exchange, node, rows(node), primary));
     }
 
     /**
@@ -220,7 +219,7 @@ public final class JedisServers implements Servers {
         if (reply instanceof Reply.Failure failure && failure.text().startsWith("ERR wrong number of arguments")) {
             order(replica, ReplicaAttachment.RESET);
         } else {
-            requireOk(replica, ReplicaAttachment.RELEASE, reply);
+            Refusals.requireOk(replica, ReplicaAttachment.RELEASE, reply);
         }
     }
 
@@ -234,8 +233,8 @@ public final class JedisServers implements Servers {
         Command command = Command.of("CLUSTER", "FORGET", dead.value());
         Reply reply = exchange.with(server, List.of(command)).get(0);
         // all but Redis 7.0 tell each other to forget: another was quicker
-        if (!(reply instanceof Reply.Failure failure && failure.text().startsWith(UNKNOWN_NODE))) {
-            requireOk(server, command, reply);
+        if (!(reply instanceof Reply.Failure failure && failure.text().startsWith(Refusals.UNKNOWN_NODE))) {
+            Refusals.requireOk(server, command, reply);
         }
     }
 
@@ -289,7 +288,7 @@ public final class JedisServers implements Servers {
         }
         Reply reply = exchange.with(server, List.of(CANCEL_IN_VALKEY)).get(0);
         if (!(reply instanceof Reply.Failure none && none.text().startsWith(SlotJobsText.NO_JOBS))) {
-            requireOk(server, CANCEL_IN_VALKEY, reply);
+            Refusals.requireOk(server, CANCEL_IN_VALKEY, reply);
         }
     }
 
@@ -325,15 +324,6 @@ public final class JedisServers implements Servers {
     }
 
     private void order(Endpoint server, Command command) throws ServerException {
-        requireOk(server, command, exchange.with(server, List.of(command)).get(0));
-    }
-
-    private static void requireOk(Endpoint server, Command command, Reply reply) throws ServerException {
-        if (reply instanceof Reply.Failure failure) {
-            throw Refusals.of(server, command, failure);
-        }
-        if (!reply.equals(new Reply.Text("OK"))) {
-            throw new ServerException(Kind.Refused, server + " answered " + command + " with " + reply);
-        }
+        Refusals.requireOk(server, command, exchange.with(server, List.of(command)).get(0));
     }
 }

@@ -5,13 +5,14 @@ import dev.redismaintenance.cluster.node.NodeRow;
 import dev.redismaintenance.server.Endpoint;
 import dev.redismaintenance.server.ServerException;
 import dev.redismaintenance.server.reply.Command;
+import dev.redismaintenance.server.reply.InfoText;
+import dev.redismaintenance.server.reply.Refusals;
 import dev.redismaintenance.server.reply.Reply;
 import dev.redismaintenance.server.wire.Exchange;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -35,7 +36,10 @@ final class ReplicaAttachment {
     /** Returns the answer to the last command, which is {@link #replicate}. */
     static Reply attach(Exchange exchange, Endpoint node, List<NodeRow> rows, NodeId primary) throws ServerException {
         List<Command> replicate = List.of(replicate(primary));
-        boolean wasReset = leavesLivingShard(rows, primary) && !release(exchange, node) && reset(exchange, node, rows);
+        boolean wasReset = needsDetaching(exchange, node, rows, primary) && !release(exchange, node);
+        if (wasReset) {
+            reset(exchange, node, rows);
+        }
         Reply reply = exchange.with(node, replicate).getFirst();
         for (int attempt = 1; wasReset && attempt < ATTEMPTS && lacksPrimary(reply); attempt++) {
             LockSupport.parkNanos(PAUSE.toNanos());
@@ -54,14 +58,46 @@ final class ReplicaAttachment {
                 : Command.of("CLUSTER", "MEET", host, String.valueOf(port), String.valueOf(busPort));
     }
 
-    /** The replica of a failed primary may have the last keys of its shard, so it is never reset. */
-    private static boolean leavesLivingShard(List<NodeRow> rows, NodeId target) {
-        Optional<NodeId> present =
-                rows.stream().filter(NodeRow::myself).findFirst().flatMap(NodeRow::primary);
-        Predicate<NodeId> serves = id -> rows.stream()
-                .anyMatch(row ->
-                        row.id().equals(id) && isLinked(row) && !row.slots().isEmpty());
-        return present.filter(id -> !id.equals(target)).filter(serves).isPresent() && serves.test(target);
+    /**
+     * A replica keeps its keys if its primary has no slots, because the target has then taken over the same shard.
+     *
+     * @throws ServerException if the replica may have the last keys of its shard
+     */
+    private static boolean needsDetaching(Exchange exchange, Endpoint node, List<NodeRow> rows, NodeId target)
+            throws ServerException {
+        Optional<NodeRow> present = rows.stream()
+                .filter(NodeRow::myself)
+                .findFirst()
+                .flatMap(NodeRow::primary)
+                .filter(id -> !id.equals(target))
+                .flatMap(id -> row(rows, id));
+        if (present.isEmpty()
+                || row(rows, target).filter(ReplicaAttachment::serves).isEmpty()) {
+            return false;
+        }
+        if (serves(present.get()) || isEmpty(exchange, node)) {
+            return true;
+        }
+        if (!present.get().slots().isEmpty()) {
+            throw new ServerException(
+                    ServerException.Kind.Refused,
+                    node
+                            + " may have the last keys of its shard, because it cannot reach its primary. It moves when that shard works");
+        }
+        return false;
+    }
+
+    private static Optional<NodeRow> row(List<NodeRow> rows, NodeId id) {
+        return rows.stream().filter(row -> row.id().equals(id)).findFirst();
+    }
+
+    private static boolean serves(NodeRow row) {
+        return isLinked(row) && !row.slots().isEmpty();
+    }
+
+    private static boolean isEmpty(Exchange exchange, Endpoint node) throws ServerException {
+        return exchange.with(node, List.of(Command.of("INFO", "keyspace"))).getFirst() instanceof Reply.Text info
+                && InfoText.parse(info.text()).keys() == 0;
     }
 
     private static boolean isLinked(NodeRow row) {
@@ -74,10 +110,10 @@ final class ReplicaAttachment {
     }
 
     /**
-     * Returns false if the Redis user may not reset the node or join it again. The commands travel together, so the node stays a member
+     * The commands travel together, so the node stays a member
      * also if the operator is killed. The first MEET, with a node that is known already, only tests the permission.
      */
-    private static boolean reset(Exchange exchange, Endpoint node, List<NodeRow> rows) throws ServerException {
+    private static void reset(Exchange exchange, Endpoint node, List<NodeRow> rows) throws ServerException {
         List<Command> meetings = rows.stream()
                 .filter(ReplicaAttachment::isLinked)
                 .map(row -> meet(row.address().host(), row.address().port(), row.busPort()))
@@ -88,10 +124,11 @@ final class ReplicaAttachment {
                 node,
                 meetings.subList(0, 1),
                 first -> first.getFirst() instanceof Reply.Failure ? List.of() : commands);
-        return replies.size() > 1 && !(replies.get(1) instanceof Reply.Failure);
+        Refusals.requireOk(node, meetings.getFirst(), replies.getFirst());
+        Refusals.requireOk(node, RESET, replies.get(1));
     }
 
     private static boolean lacksPrimary(Reply reply) {
-        return reply instanceof Reply.Failure failure && failure.text().startsWith("ERR Unknown node");
+        return reply instanceof Reply.Failure failure && failure.text().startsWith(Refusals.UNKNOWN_NODE);
     }
 }

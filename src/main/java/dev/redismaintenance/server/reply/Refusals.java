@@ -13,6 +13,7 @@ import java.util.regex.Pattern;
  * and Valkey 8.1 and 9.1. No message holds the password: a server that does not know AUTH repeats its arguments.
  */
 public final class Refusals {
+    public static final String UNKNOWN_NODE = "ERR Unknown node";
     private static final int LONGEST = 300;
     private static final Pattern DENIED_COMMAND = Pattern.compile("permissions to run the '([^']+)' command");
 
@@ -102,5 +103,14 @@ public final class Refusals {
 
     private static String oneLine(String text) {
         return text.replaceAll("\\s+", " ").strip();
+    }
+
+    public static void requireOk(Endpoint server, Command command, Reply reply) throws ServerException {
+        if (reply instanceof Reply.Failure failure) {
+            throw of(server, command, failure);
+        }
+        if (!reply.equals(new Reply.Text("OK"))) {
+            throw new ServerException(Kind.Refused, server + " answered " + command + " with " + reply);
+        }
     }
 }
