@@ -55,7 +55,8 @@ public record Recorded(String snapshot, Placement placement, List<Loan> loans, b
 
     /** A spare may have lost its disk in a maintenance of its own, which has joined its successor in its place. */
     private Loan asOf(Loan loan, ClusterView view) {
-        return new Loan(new RecordedNodes(placement, view).id(loan.spare()), loan.former(), loan.libraries(), loan.serves());
+        return new Loan(new RecordedNodes(placement, view).id(loan.spare()), loan.former(), loan.libraries(), loan.serves(),
+                loan.returning());
     }
 
     /** With other places for the slots to go to. */

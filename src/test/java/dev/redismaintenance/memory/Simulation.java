@@ -356,6 +356,7 @@ public final class Simulation {
         } else if (step instanceof Step.RecordLoan record) {
             snapshots.computeIfPresent(maintenance.pod(), (pod, s) -> {
                 List<Loan> loans = new ArrayList<>(s.loans());
+                loans.removeIf(loan -> loan.spare().equals(record.loan().spare()));
                 loans.add(record.loan());
                 return new Snapshot(s.name(), s.placement(), List.copyOf(loans), s.transfers(), s.predecessors());
             });

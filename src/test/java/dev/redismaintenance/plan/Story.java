@@ -165,7 +165,7 @@ public final class Story {
         } else if (step instanceof Step.Handover s) {
             return name(s.from()) + " hands over to " + name(s.to());
         } else if (step instanceof Step.RecordLoan s) {
-            return "lend " + name(s.loan().spare());
+            return (s.loan().returning() ? "return " : "lend ") + name(s.loan().spare());
         } else if (step instanceof Step.Replicate s) {
             return name(s.node()) + " replicates " + name(s.primary());
         } else if (step instanceof Step.LetGo s) {

@@ -351,8 +351,10 @@ public final class LeavePlanner {
         // the rest of a worker waits for the pod that has moved first, so that one must wait for nobody who waits for the worker
         Optional<Peer> first = s.peers().stream().filter(p -> p.is(Peer.Is.LEAVING) || p.is(Peer.Is.HOMEWARD))
                 .filter(p -> request.scope() != Scope.MOVE || s.subject().machine().isEmpty()).findFirst();
+        // the shard from which the owner is borrowed may need it for that pod
+        boolean borrowed = s.loans().stream().anyMatch(loan -> loan.spare().equals(owner.id()) && loan.former().isPresent());
         // a person waits for the end of their own maintenance, and its pod is out of its Services until then
-        if (first.isPresent() && s.automatic().flatMap(AutomaticRequest::kind).isPresent()) {
+        if (first.isPresent() && !borrowed && s.automatic().flatMap(AutomaticRequest::kind).isPresent()) {
             return Decisions.wait(Reason.WaitingToReturn, node.name() + " is a replica of " + owner.name() + ". It becomes primary again when "
                     + "pod " + first.get().podName() + " has left for " + first.get().request());
         }
@@ -440,25 +442,39 @@ public final class LeavePlanner {
                     : Optional.of(Decisions.letGo(s, spare, touched(spare), Reason.RestoringShards,
                             spare.name() + " stops replicating and is a spare node again"));
         }
-        List<Member> owners = home(loan.former().get());
+        List<Member> owners = home(primaryAtHome(loan));
         if (owners.size() != 1 || spare.replicaOf(owners.get(0).id())) {
             return owners.size() == 1 && !spare.receivesStream()
                     ? Optional.of(BrokenLink.await(s.view(), spare, owners.get(0),
                             spare.name() + " does not replicate from " + owners.get(0).name() + " yet"))
                     : Optional.empty();
         }
-        boolean detachedByOthers = spare.role() == Role.PRIMARY && !s.reservedByOthers().contains(spare.id());
+        boolean detachedByOthers = spare.role() == Role.PRIMARY && !loan.returning() && !s.reservedByOthers().contains(spare.id());
         if (detachedByOthers || givenAway(loan)) {
             return Optional.empty();
         }
         Member home = owners.get(0);
-        return Optional.of(Decisions.copy(s, spare, home, s.awayWithoutTarget(), touched(spare), Reason.RestoringShards,
-                spare.name() + " becomes a replica of " + home.name() + " again"));
+        Decision copy = Decisions.copy(s, spare, home, s.awayWithoutTarget(), touched(spare), Reason.RestoringShards,
+                spare.name() + " becomes a replica of " + home.name() + " again");
+        // the step detaches the spare first, and a process that is killed then leaves it as an empty primary
+        return Optional.of(copy instanceof Decision.Act && spare.role() == Role.REPLICA && !loan.returning()
+                ? Decisions.act(new Step.RecordLoan(loan.onReturn()), Reason.RestoringShards,
+                        spare.name() + " will return to the shard of " + home.name())
+                : copy);
     }
 
     /** Somebody has made it a replica of another shard meanwhile, which may have no other: it stays there, and that is told as a difference. */
     private boolean givenAway(Loan loan) {
         return s.recorded().orElseThrow().isInOtherShard(loan, s.view());
+    }
+
+    /** The former primary may have been the spare of another maintenance, and leaves the shard when that one ends. */
+    private NodeId primaryAtHome(Loan loan) {
+        NodeId former = loan.former().orElseThrow();
+        SlotRanges own = placement().shardSlots(loan.spare());
+        return Optional.ofNullable(placement().positions().get(loan.spare())).flatMap(Position::primary)
+                .filter(primary -> !own.isEmpty() && !own.intersects(placement().shardSlots(former)))
+                .filter(primary -> placement().positions().containsKey(former)).orElse(former);
     }
 
     /** Who has the shard that the spare comes from; a primary that owned nothing when the snapshot was taken, being in maintenance itself, is asked for by name. */

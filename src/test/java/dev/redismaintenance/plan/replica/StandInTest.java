@@ -17,6 +17,9 @@ import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Step;
 import dev.redismaintenance.plan.Story;
+import dev.redismaintenance.server.ConnectionSettings;
+import dev.redismaintenance.server.Endpoint;
+import dev.redismaintenance.server.ServerException;
 import dev.redismaintenance.server.ServerException.Kind;
 import dev.redismaintenance.snapshot.Snapshot;
 import java.util.List;
@@ -113,5 +116,29 @@ class StandInTest {
                 PodRecord.NONE, Optional.empty());
 
         assertEquals(story.cluster().slots("cache-1"), found.placement().orElseThrow().shardSlots(spare));
+    }
+
+    /** The second replica of another shard is borrowed for cache-0. */
+    private static Story borrowing(Flavour flavour) {
+        return Story.of(Topology.of(List.of(0, 2, 1), 0), flavour, Timing.PROMPT, "cache-0");
+    }
+
+    @Test
+    void no_replica_is_borrowed_that_the_redis_user_could_not_detach() {
+        Story story = borrowing(Flavour.REDIS_8);
+        List.of("cache-3", "cache-4").forEach(pod -> story.cluster().deny(pod, "cluster|reset"));
+
+        story.isRefused(Reason.GateRefused, "cluster|reset");
+        assertFalse(story.steps().stream().anyMatch(step -> step.startsWith("lend ")), () -> "" + story.steps());
+    }
+
+    @Test
+    void a_borrowed_replica_returns_although_the_operator_was_killed_when_it_had_detached_it() throws ServerException {
+        Story story = borrowing(Flavour.VALKEY_9).enters().off().stopsBefore(Step.Replicate.class);
+        String spare = story.steps().stream().filter(step -> step.startsWith("lend ")).findFirst().orElseThrow().substring(5);
+
+        story.cluster().letGo(new Endpoint(story.cluster().ip(spare), 6379, ConnectionSettings.PLAIN));
+
+        story.tick(5).leaves().isAsBefore();
     }
 }

@@ -136,6 +136,7 @@ class FunctionsBackTest {
         List<Loan> loans = List.of(
                 new Loan(spare, Optional.empty(), List.of("carts", "sums_2")),
                 new Loan(spare, Optional.of(spare)),
+                new Loan(spare, Optional.of(spare), List.of("carts")).onReturn(),
                 new Loan(spare, Optional.empty(), List.of("carts"), Optional.of(new NodeId("b".repeat(40)))));
         assertEquals(loans, LoansText.read(LoansText.write(loans)));
         assertEquals(List.of(new Loan(spare, Optional.empty())), LoansText.read(spare + "="));
