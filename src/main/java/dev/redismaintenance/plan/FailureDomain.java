@@ -3,9 +3,11 @@ package dev.redismaintenance.plan;
 import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.Member;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * What fails as a whole: a worker, or a zone.
@@ -26,6 +28,11 @@ public record FailureDomain(String kind, Map<String, String> byWorker) {
                         .ifPresent(worker -> pod.zone().ifPresent(zone -> zones.put(worker, zone))));
         return Optional.of(new FailureDomain("zone", Map.copyOf(zones)))
                 .filter(all -> Set.copyOf(zones.values()).size() >= FEWEST_ZONES);
+    }
+
+    /** Returns the workers, and then the zones if they count. A risk of a worker is also one of its zone. */
+    public static List<FailureDomain> all(ClusterView view) {
+        return Stream.concat(Stream.of(WORKER), zones(view).stream()).toList();
     }
 
     public String of(String worker) {

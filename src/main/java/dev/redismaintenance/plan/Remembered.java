@@ -30,6 +30,10 @@ public record Remembered(
         return new Remembered(reverted, false, Optional.empty(), ElectionPause.NONE, Set.of(), List.of(), runs);
     }
 
+    public static Remembered ofFailovers(Optional<Failover> pending, ElectionPause elections) {
+        return new Remembered(Reverted.NOTHING, false, pending, elections, Set.of(), List.of(), Set.of());
+    }
+
     /** The numbers of keys that were seen before and after the restart of a primary. */
     public record LostKeys(String pod, long before, long after) {}
 

@@ -32,8 +32,10 @@ public final class RepairText {
                         move.node(),
                         move.slot(),
                         move.home().map(String::valueOf).orElse(NO_SHARD)));
+        Stream<String> pinned = change.pinned().stream().map(node -> words("pinned", node));
         return Stream.concat(
-                moves, Stream.of(words("change", change.phase(), change.pinned(), change.since(), change.written())));
+                Stream.concat(moves, pinned),
+                Stream.of(words("change", change.phase(), change.since(), change.written())));
     }
 
     private static String words(Object... words) {
@@ -47,6 +49,7 @@ public final class RepairText {
      */
     public static RepairRecord read(String text) {
         List<RepairRecord.Move> moves = new ArrayList<>();
+        List<NodeId> pinned = new ArrayList<>();
         List<RepairRecord.Attempt> attempts = new ArrayList<>();
         Optional<RepairRecord.Change> change = Optional.empty();
         try {
@@ -54,7 +57,8 @@ public final class RepairText {
                 String[] words = line.split(" ", -1);
                 switch (words[0]) {
                     case "move" -> moves.add(move(words));
-                    case "change" -> change = Optional.of(change(words, moves));
+                    case "pinned" -> pinned.add(new NodeId(words[1]));
+                    case "change" -> change = Optional.of(change(words, moves, pinned));
                     case "failover", "attachment" ->
                         attempts.add(new RepairRecord.Attempt(
                                 words[0].equals("failover"), new NodeId(words[1]), words[3], Instant.parse(words[2])));
@@ -73,13 +77,13 @@ public final class RepairText {
         return new RepairRecord.Move(new NodeId(words[1]), Integer.parseUnsignedInt(words[2]), home);
     }
 
-    private static RepairRecord.Change change(String[] words, List<RepairRecord.Move> moves) {
+    private static RepairRecord.Change change(String[] words, List<RepairRecord.Move> moves, List<NodeId> pinned) {
         return new RepairRecord.Change(
                 moves.get(0),
                 moves.stream().skip(1).findFirst(),
                 RepairRecord.Phase.valueOf(words[1]),
-                Boolean.parseBoolean(words[2]),
-                Instant.parse(words[3]),
-                Instant.parse(words[4]));
+                pinned,
+                Instant.parse(words[2]),
+                Instant.parse(words[3]));
     }
 }

@@ -102,6 +102,14 @@ final class Elections {
         });
     }
 
+    /** {@code CLUSTER FAILOVER TAKEOVER} needs no votes either. */
+    void takeOver(MemoryNode replica) {
+        replica.primary().flatMap(bus::node).filter(primary -> replica.up).ifPresent(primary -> {
+            promote(replica, primary);
+            ledger.excuse(replica);
+        });
+    }
+
     private void promote(MemoryNode replica, MemoryNode from) {
         long epoch = bus.nodes().stream().mapToLong(n -> Math.max(n.currentEpoch, n.epoch())).max().orElse(0) + 1;
         NodeId id = from.id;

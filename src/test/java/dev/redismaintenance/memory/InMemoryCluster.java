@@ -17,6 +17,7 @@ import dev.redismaintenance.server.ServerException;
 import dev.redismaintenance.server.ServerException.Kind;
 import dev.redismaintenance.server.Servers;
 import java.net.ConnectException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -127,15 +128,30 @@ public final class InMemoryCluster implements Servers {
                 asked.modules().stream().filter(node.inUse::contains).collect(Collectors.toSet()));
     }
 
-    /** These servers report no connections, so the operator has no reason to ask. */
+    /** A server without a subscriber reports no connections, so the operator has no reason to ask. */
     @Override
-    public List<ClientConnection> clients(Endpoint server, ClientFilter filter) {
-        throw new AssertionError("the clients of " + server + " are listed although it has none");
+    public synchronized List<ClientConnection> clients(Endpoint server, ClientFilter filter) throws ServerException {
+        MemoryNode node = reach("clients", server);
+        int channels = node.subscriber.filter(node.primaryOrOwnId()::equals).isPresent() ? 1 : 0;
+        node.subscriber.orElseThrow(() -> new AssertionError("the clients of " + server + " are listed although it has none"));
+        return List.of(new ClientConnection(1, "10.0.0.1", "", "", "", Duration.ZERO, "P", "ssubscribe", 0, channels));
     }
 
     @Override
-    public long closeClients(Endpoint server, List<Long> ids) {
-        throw new AssertionError("clients of " + server + " are closed although it has none");
+    public synchronized long closeClients(Endpoint server, List<Long> ids) throws ServerException {
+        MemoryNode node = reach("closeClients", server);
+        node.subscriber.orElseThrow(() -> new AssertionError("clients of " + server + " are closed although it has none"));
+        node.subscriber = Optional.empty();
+        return 1;
+    }
+
+    /** A client subscribes to a shard channel on this server. */
+    public synchronized void subscribe(String pod) {
+        bus.named(pod).subscriber = Optional.of(bus.named(pod).primaryOrOwnId());
+    }
+
+    public synchronized boolean hasSubscriber(String pod) {
+        return bus.named(pod).subscriber.isPresent();
     }
 
     @Override
@@ -781,6 +797,17 @@ public final class InMemoryCluster implements Servers {
     /** Somebody writes to a server that is no member, and so asks nobody. */
     public synchronized void personWrites(String pod, int slot) {
         bus.named(pod).data.put(slot, 1L);
+    }
+
+    public synchronized void personTakesOver(String replica) {
+        elections.takeOver(bus.named(replica));
+    }
+
+    /** {@code CLUSTER FORGET} on every node, and {@code --cluster fix}: another primary gets the slots, without their keys. */
+    public synchronized void personGivesUpSlotsOf(NodeId lost) {
+        MemoryNode taker = bus.voters().stream().filter(node -> node.up).findFirst().orElseThrow();
+        bus.node(lost).ifPresent(source -> give(source, taker, source.slots()));
+        bus.nodes().forEach(node -> node.forget(lost));
     }
 
     public synchronized void personForcesFailover(String replica) {

@@ -16,6 +16,8 @@ import java.util.TreeSet;
 
 /** One server: what it is, what it holds, and what it has heard of the others. */
 final class MemoryNode {
+    /** The primary whose shard channel its one subscriber has. The channel ends when the node has another primary. */
+    Optional<NodeId> subscriber = Optional.empty();
     static final int PORT = 6379;
     /** The slots that the ledger writes to, spread over all of them. */
     static final int SAMPLES = 32;
@@ -237,5 +239,9 @@ final class MemoryNode {
     @Override
     public String toString() {
         return name;
+    }
+
+    NodeId primaryOrOwnId() {
+        return primary().orElse(id);
     }
 }

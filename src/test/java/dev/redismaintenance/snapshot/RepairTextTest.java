@@ -17,7 +17,8 @@ class RepairTextTest {
     private static final String TEXT = """
             move %1$s 5461 -
             move %2$s 0 5461
-            change FIRST_SENT true 2026-01-01T00:00:00Z 2026-01-01T00:00:01Z
+            pinned %1$s
+            change FIRST_SENT 2026-01-01T00:00:00Z 2026-01-01T00:00:01Z
             failover %2$s 2025-12-31T23:00:00Z run-1
             attachment %1$s 2026-01-01T00:00:00Z run-2""".formatted(A, B);
 
@@ -41,7 +42,8 @@ class RepairTextTest {
             strings = {
                 "move",
                 "move x 1 -",
-                "change FIRST_SENT true 2026-01-01T00:00:00Z 2026-01-01T00:00:00Z",
+                "pinned",
+                "change FIRST_SENT 2026-01-01T00:00:00Z 2026-01-01T00:00:00Z",
                 "failover a b c"
             })
     void a_damaged_line_is_refused(String text) {

@@ -46,12 +46,16 @@ public record RepairRecord(Optional<Change> change, List<Attempt> attempts) {
     /**
      * One move, or two. The second node leaves the shard that the first node joins, and only when the first node is in sync.
      *
-     * @param pinned the first node has to get {@code cluster-allow-replica-migration yes} back
+     * @param pinned the nodes that have to get {@code cluster-allow-replica-migration yes} back
      * @param since when the phase began
      * @param written when the last step was about to be taken
      */
     public record Change(
-            Move first, Optional<Move> second, Phase phase, boolean pinned, Instant since, Instant written) {
+            Move first, Optional<Move> second, Phase phase, List<NodeId> pinned, Instant since, Instant written) {
+        public Change {
+            pinned = List.copyOf(pinned);
+        }
+
         public Change at(Phase next, Instant now) {
             return new Change(first, second, next, pinned, next == phase ? since : now, now);
         }

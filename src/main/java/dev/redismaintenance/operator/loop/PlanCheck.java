@@ -26,11 +26,25 @@ record PlanCheck(Kubernetes kubernetes) {
         List<Snapshot> snapshots = kubernetes.snapshots(namespace);
         kubernetes.refresh(namespace);
         boolean outdated = pass.missedMaintenance(kubernetes) || !snapshots.equals(kubernetes.snapshots(namespace));
-        Map<String, PodFacts> fresh = kubernetes.pods(namespace, PodQuery.fresh(needed)).stream()
-                .collect(Collectors.toMap(PodFacts::name, pod -> pod));
+        Map<String, PodFacts> fresh = fresh(namespace, needed);
         return plans.stream()
                 .map(plan -> plan.effect().isPresent() && (outdated || differs(plan, fresh)) ? plan.defer() : plan)
                 .toList();
+    }
+
+    /** Returns whether the API server has these pods as they were seen. */
+    boolean confirms(String namespace, List<PodFacts> seen) throws KubernetesException {
+        if (seen.isEmpty() || !kubernetes.selectsPods()) {
+            return true;
+        }
+        Map<String, PodFacts> fresh =
+                fresh(namespace, seen.stream().map(PodFacts::name).collect(Collectors.toSet()));
+        return seen.stream().allMatch(pod -> facts(fresh, pod.name()).equals(Optional.of(pod.withoutTimeOfRequest())));
+    }
+
+    private Map<String, PodFacts> fresh(String namespace, Set<String> names) throws KubernetesException {
+        return kubernetes.pods(namespace, PodQuery.fresh(names)).stream()
+                .collect(Collectors.toMap(PodFacts::name, pod -> pod));
     }
 
     private static boolean differs(PodPlan plan, Map<String, PodFacts> fresh) {

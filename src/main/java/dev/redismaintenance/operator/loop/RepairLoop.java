@@ -21,7 +21,6 @@ import dev.redismaintenance.plan.repair.RepairSituation;
 import dev.redismaintenance.plan.repair.RestCheck;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.slf4j.Logger;
@@ -118,14 +117,7 @@ record RepairLoop(RepairSurvey survey, RepairRunner runner, Pace pace) {
         failovers.observe(s.view(), s.now());
         Situation remembered = s.cluster()
                 .with(OtherOperations.NONE.after(cluster.foreignFailovers().look(s.view(), s.now())))
-                .with(new Remembered(
-                        Remembered.Reverted.NOTHING,
-                        false,
-                        failovers.pending(),
-                        failovers.elections(),
-                        Set.of(),
-                        List.of(),
-                        Set.of()));
+                .with(Remembered.ofFailovers(failovers.pending(), failovers.elections()));
         if (RestCheck.disturbance(s).isPresent()) {
             cluster.repair().disturbed();
             return s.with(remembered, Duration.ZERO);

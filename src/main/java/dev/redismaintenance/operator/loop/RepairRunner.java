@@ -2,6 +2,7 @@ package dev.redismaintenance.operator.loop;
 
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.RepairRequest;
@@ -24,6 +25,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,7 +33,7 @@ import org.slf4j.LoggerFactory;
 record RepairRunner(Kubernetes kubernetes, Servers servers, SubscriberCloser subscribers, LoopListener listener) {
     private static final Logger LOG = LoggerFactory.getLogger(RepairRunner.class);
 
-    /** Returns false if another process has the Lease, or if a server has refused the step. */
+    /** Returns false if another process has the Lease, if the cache is outdated, or if a server has refused the step. */
     boolean take(
             NamespaceMemory namespace,
             RepairRequest request,
@@ -44,6 +46,11 @@ record RepairRunner(Kubernetes kubernetes, Servers servers, SubscriberCloser sub
             return false;
         }
         try {
+            if (!new PlanCheck(kubernetes)
+                    .confirms(
+                            namespace.name(), podsOfShards(act, seen.situation().view()))) {
+                return false;
+            }
             // the write names the version that was read, so no step follows from an outdated record
             kubernetes.recordRepair(namespace.name(), request.report(), act.record());
             return act.step().isEmpty()
@@ -59,6 +66,20 @@ record RepairRunner(Kubernetes kubernetes, Servers servers, SubscriberCloser sub
         } finally {
             namespace.lease().leave(claim);
         }
+    }
+
+    /** Returns the pods of the shards in which the step changes a role. One of them may have just been asked to leave. */
+    private static List<PodFacts> podsOfShards(RepairDecision.Act act, ClusterView view) {
+        Stream<NodeId> nodes = act.step().stream().flatMap(step -> switch (step) {
+            case Step.Handover handover -> Stream.of(handover.to());
+            case Step.Replicate replicate -> Stream.of(replicate.node(), replicate.primary());
+            default -> Stream.empty();
+        });
+        return nodes.flatMap(id -> view.primaryOf(id).stream())
+                .flatMap(primary -> Stream.concat(Stream.of(primary), view.replicasOf(primary.id()).stream()))
+                .flatMap(node -> node.pod().stream())
+                .distinct()
+                .toList();
     }
 
     private boolean send(

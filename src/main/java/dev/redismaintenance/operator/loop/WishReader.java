@@ -16,10 +16,8 @@ import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Remembered;
 import dev.redismaintenance.plan.Situation;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -60,14 +58,7 @@ record WishReader(Kubernetes kubernetes, ReleaseSurvey survey, Pace pace) {
         }
         PendingFailovers failovers = seen.cluster().failovers();
         failovers.observe(seen.situation().view(), r.now());
-        Remembered remembered = new Remembered(
-                Remembered.Reverted.NOTHING,
-                false,
-                failovers.pending(),
-                failovers.elections(),
-                Set.of(),
-                List.of(),
-                Set.of());
+        Remembered remembered = Remembered.ofFailovers(failovers.pending(), failovers.elections());
         return Optional.of(new Wish(
                 seen,
                 seen.situation().with(remembered),

@@ -3,7 +3,6 @@ package dev.redismaintenance.operator.protection;
 import dev.redismaintenance.api.ProtectedClusterStatus;
 import dev.redismaintenance.api.ProtectedClusterStatus.Repair;
 import dev.redismaintenance.cluster.pod.PlacementMode;
-import dev.redismaintenance.cluster.view.RepairRecord;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.RepairRequest;
 import dev.redismaintenance.operator.report.EventReason;
@@ -42,11 +41,9 @@ final class RepairStatus {
 
     /** Only the pass knows for how long the cluster has rested, and only the pass forgets earlier steps. */
     private static RepairDecision decision(RepairSituation s) {
-        RepairRecord record = s.mode() == PlacementMode.KEEP
-                ? RepairRecord.NONE.with(s.record().change())
-                : s.record().withoutOldAttempts(s.now());
+
         return new RepairPlanner(new RepairSituation(
-                        s.cluster(), s.mode(), record, s.manager(), s.busy(), Duration.ZERO, s.now()))
+                        s.cluster(), s.mode(), s.currentRecord(), s.manager(), s.busy(), Duration.ZERO, s.now()))
                 .decide();
     }
 

@@ -20,6 +20,9 @@ final class ClusterLayout {
     private final List<Member> spares;
     private final FailureDomain domain;
 
+    /** A shard that survives the zones has to survive them also in a plan for the workers. */
+    private final List<FailureDomain> allDomains;
+
     /** The layouts of one search share these answers, by the IDs of a node and a shard's owner. */
     private final Map<List<NodeId>, Boolean> promotable;
 
@@ -27,10 +30,12 @@ final class ClusterLayout {
             List<ShardLayout> shards,
             List<Member> spares,
             FailureDomain domain,
+            List<FailureDomain> allDomains,
             Map<List<NodeId>, Boolean> promotable) {
         this.shards = shards;
         this.spares = spares;
         this.domain = domain;
+        this.allDomains = allDomains;
         this.promotable = promotable;
     }
 
@@ -48,6 +53,7 @@ final class ClusterLayout {
                         .sorted(Comparator.comparing(Member::name))
                         .toList(),
                 domain,
+                FailureDomain.all(view),
                 new HashMap<>());
     }
 
@@ -63,6 +69,10 @@ final class ClusterLayout {
         return domain;
     }
 
+    List<FailureDomain> allDomains() {
+        return allDomains;
+    }
+
     /** Returns the shards that have all their copies in one domain. */
     List<ShardLayout> endangered() {
         return shards.stream().filter(shard -> !shard.survives(domain)).toList();
@@ -72,7 +82,7 @@ final class ClusterLayout {
         List<ShardLayout> after = shards.stream()
                 .map(shard -> shard.isSameShard(changed) ? changed : shard)
                 .toList();
-        return new ClusterLayout(after, spares, domain, promotable);
+        return new ClusterLayout(after, spares, domain, allDomains, promotable);
     }
 
     ClusterLayout withoutSpare(Member node) {
@@ -80,6 +90,7 @@ final class ClusterLayout {
                 shards,
                 spares.stream().filter(spare -> !spare.id().equals(node.id())).toList(),
                 domain,
+                allDomains,
                 promotable);
     }
 

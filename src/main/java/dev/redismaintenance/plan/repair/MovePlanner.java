@@ -7,6 +7,7 @@ import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.cluster.view.RepairRecord;
+import dev.redismaintenance.plan.FailureDomain;
 import dev.redismaintenance.plan.Step;
 import java.time.Duration;
 import java.util.List;
@@ -80,8 +81,9 @@ record MovePlanner(RepairSituation s, RepairRecord.Change change) {
         if (isCancelled() || !isWrittenWithin(COMMAND_TIME)) {
             return end();
         }
-        if (change.pinned() && !isPinned(node)) {
-            return set(node, "no", "so that it stays in its new shard");
+        Optional<Member> unpinned = toPin().filter(NodeMoves::mayMigrate).findFirst();
+        if (unpinned.isPresent()) {
+            return set(unpinned.get(), "no", "so that the servers do not move it");
         }
         return attach(node, change.first().slot(), RepairRecord.Phase.FIRST_SENT);
     }
@@ -113,14 +115,20 @@ record MovePlanner(RepairSituation s, RepairRecord.Change change) {
                 : waiting("The new shard of " + node.name() + " cannot do without it");
     }
 
-    /** Returns whether the shard keeps its primary and a replica in sync, on two workers if it has two now. */
+    /** Returns whether the shard keeps its primary and a replica in sync, on two workers or in two zones if it has two now. */
     private boolean canSpare(int slot, Member leaving) {
         return owner(slot)
                 .filter(primary -> isSound(primary)
                         && s.view().replicasOf(primary.id()).stream()
                                 .filter(other -> !other.id().equals(leaving.id()) && isSoundCopy(other))
-                                .anyMatch(other -> !other.onMachineOf(primary) || leaving.onMachineOf(primary)))
+                                .anyMatch(other -> isAsFarAway(other, leaving, primary)))
                 .isPresent();
+    }
+
+    private boolean isAsFarAway(Member staying, Member leaving, Member primary) {
+        return FailureDomain.all(s.view()).stream()
+                .allMatch(domain -> !domain.of(staying).equals(domain.of(primary))
+                        || domain.of(leaving).equals(domain.of(primary)));
     }
 
     private static boolean isSoundCopy(Member node) {
@@ -177,10 +185,15 @@ record MovePlanner(RepairSituation s, RepairRecord.Change change) {
     }
 
     private RepairDecision end() {
-        Optional<Member> pinned =
-                s.view().member(change.first().node()).filter(node -> change.pinned() && isPinned(node));
+        Optional<Member> pinned = toPin().filter(MovePlanner::isPinned).findFirst();
         if (pinned.isPresent()) {
             return set(pinned.get(), "yes", "as it was before");
+        }
+        Optional<Member> silent = toPin().filter(node -> !node.reachable()
+                        && node.pod().filter(PodFacts::running).isPresent())
+                .findFirst();
+        if (silent.isPresent() && !isLate()) {
+            return waiting(silent.get().name() + " does not answer");
         }
         boolean untried = change.phase() == RepairRecord.Phase.PREPARED;
         RepairRecord record = untried && s.busy().isPresent() ? s.record().withoutLastAttempt() : s.record();
@@ -193,6 +206,10 @@ record MovePlanner(RepairSituation s, RepairRecord.Change change) {
                 s.record(),
                 new Step.SetSetting(node.id(), Setting.ALLOW_REPLICA_MIGRATION, value),
                 "Set " + Setting.ALLOW_REPLICA_MIGRATION + " to " + value + " on " + node.name() + ", " + purpose);
+    }
+
+    private Stream<Member> toPin() {
+        return change.pinned().stream().flatMap(id -> s.view().member(id).stream());
     }
 
     private static boolean isPinned(Member node) {

@@ -8,6 +8,7 @@ import dev.redismaintenance.plan.Situation;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** What a node needs when it changes its shard. */
 final class NodeMoves {
@@ -24,13 +25,26 @@ final class NodeMoves {
      * replica, and would return to that orphan after five seconds ({@code clusterHandleSlaveMigration}).
      */
     static boolean needsPin(Member node) {
-        return needsReset(node) && node.setting(Setting.ALLOW_REPLICA_MIGRATION).equals(Optional.of("yes"));
+        return needsReset(node) && mayMigrate(node);
+    }
+
+    static boolean mayMigrate(Member node) {
+        return node.setting(Setting.ALLOW_REPLICA_MIGRATION).equals(Optional.of("yes"));
+    }
+
+    /** Returns the nodes that have to be kept in their shards until the last command is sent. */
+    static List<Member> toPin(PlacementChange.Copies copies) {
+        Stream<Member> first =
+                Stream.of(copies.first().node()).filter(node -> copies.second().isPresent() && needsPin(node));
+        return Stream.concat(first, copies.migrating().stream().filter(NodeMoves::mayMigrate))
+                .distinct()
+                .toList();
     }
 
     /** Returns the Redis user's missing commands for the move. */
     static List<String> lacking(Situation cluster, Member node) {
         Set<String> needed = needsReset(node)
-                ? Set.of("cluster|replicate", "cluster|reset", "cluster|meet", "config|set")
+                ? Set.of("cluster|replicate", "cluster|reset", "cluster|meet")
                 : Set.of("cluster|replicate");
         return cluster.denied().getOrDefault(node.id(), List.of()).stream()
                 .filter(needed::contains)

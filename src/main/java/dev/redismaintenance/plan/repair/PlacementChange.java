@@ -29,8 +29,15 @@ public sealed interface PlacementChange {
      * One attachment, or two. The second node leaves the shard that the first node has joined, when the first node is in sync.
      *
      * @param withoutReplica the first node is the only replica of the shard that gets the second node
+     * @param migrating the nodes that the servers could move during the first copy, because another shard has never had a replica or has
+     *     lost it
      */
-    record Copies(Attachment first, Optional<Attachment> second, boolean withoutReplica) implements PlacementChange {
+    record Copies(Attachment first, Optional<Attachment> second, boolean withoutReplica, List<Member> migrating)
+            implements PlacementChange {
+        Copies(Attachment only) {
+            this(only, Optional.empty(), false, List.of());
+        }
+
         List<Attachment> all() {
             return Stream.concat(Stream.of(first), second.stream()).toList();
         }

@@ -69,7 +69,7 @@ public final class PlacementRepair {
     /** Returns whether the loss of some worker or zone would cost a shard or the majority. */
     public static boolean isNeeded(ClusterView view) {
         List<Position> nodes = WorkerLoss.positions(view);
-        return Stream.concat(Stream.of(FailureDomain.WORKER), FailureDomain.zones(view).stream())
+        return FailureDomain.all(view).stream()
                 .anyMatch(domain -> !WorkerLoss.worstFirst(nodes, domain).isEmpty());
     }
 
@@ -133,20 +133,16 @@ public final class PlacementRepair {
     }
 
     /**
-     * While a shard has no replica, no other shard gets a further replica. The servers could move a replica from there at once, also the
-     * only one in sync ({@code clusterHandleSlaveMigration}).
+     * While a shard has no replica, only that shard is helped. The servers could move a replica there from any shard that gets a further
+     * replica, also the only one in sync ({@code clusterHandleSlaveMigration}).
      */
     private static Stream<Stream<ReplicaSources.Option>> optionsByShard(ClusterLayout layout, Risks risks) {
         List<ShardLayout> orphans = layout.shards().stream()
                 .filter(shard -> shard.replicas().isEmpty())
                 .toList();
-        if (!orphans.isEmpty()) {
-            return orphans.stream()
-                    .map(shard -> new ReplicaSources(layout, shard).direct().limit(COMPARED));
-        }
         Stream<ShardLayout> crowded =
                 risks.excess() > 0 && hasRoomForPrimaries(layout) ? layout.shards().stream() : Stream.empty();
-        return Stream.concat(layout.endangered().stream(), crowded)
+        return (orphans.isEmpty() ? Stream.concat(layout.endangered().stream(), crowded) : orphans.stream())
                 .map(shard -> new ReplicaSources(layout, shard))
                 .map(sources -> Stream.concat(
                         sources.direct().limit(COMPARED),

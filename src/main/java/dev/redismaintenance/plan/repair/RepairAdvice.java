@@ -47,11 +47,20 @@ public record RepairAdvice(FailureDomain domain) {
                 .filter(last -> copies.withoutReplica())
                 .map(last -> ", and " + last.primary().name() + " has no replica until both have ended")
                 .orElse("");
+        List<Member> pinned = copies.migrating().isEmpty() ? List.of() : NodeMoves.toPin(copies);
+        String commands = Stream.concat(
+                        Stream.of(attach(copies.first(), copies.second().isPresent() && pinned.isEmpty())),
+                        copies.second().map(last -> attach(last, false)).stream())
+                .collect(Collectors.joining(" && "));
         return "Attach replicas to other shards. Each command waits for its copy" + gap + ": "
-                + Stream.concat(
-                                Stream.of(attach(copies.first(), copies.second().isPresent())),
-                                copies.second().map(last -> attach(last, false)).stream())
-                        .collect(Collectors.joining(" && "));
+                + whilePinned(pinned, commands);
+    }
+
+    private static String whilePinned(List<Member> nodes, String commands) {
+        String set = "CONFIG SET " + Setting.ALLOW_REPLICA_MIGRATION;
+        return nodes.isEmpty()
+                ? commands
+                : CliCommand.on(nodes, set + " no") + " && " + commands + "; " + CliCommand.on(nodes, set + " yes");
     }
 
     private static String attach(PlacementChange.Attachment attachment, boolean first) {

@@ -32,8 +32,7 @@ public record RepairPlanner(RepairSituation s) {
         if (s.record().change().isPresent()) {
             return new MovePlanner(s, s.record().change().get()).decide();
         }
-        RepairRecord remembered =
-                s.mode() == PlacementMode.KEEP ? RepairRecord.NONE : s.record().withoutOldAttempts(s.now());
+        RepairRecord remembered = s.currentRecord();
         if (!remembered.equals(s.record())) {
             return new RepairDecision.Act(remembered, Optional.empty(), "The earlier steps are forgotten");
         }
@@ -158,10 +157,7 @@ public record RepairPlanner(RepairSituation s) {
         for (PlacementChange.Attachment one : copies.all()) {
             List<String> lacking = NodeMoves.lacking(cluster, one.node());
             if (!lacking.isEmpty()) {
-                return new RepairDecision.Wait(
-                        RepairReason.StepRefused,
-                        "The Redis user lacks +" + String.join(" +", lacking) + " on "
-                                + one.node().name() + ". Grant that");
+                return denied(lacking, one.node());
             }
             Set<NodeId> touched = Stream.concat(Stream.of(one.primary().id()), one.node().primary().stream())
                     .collect(Collectors.toSet());
@@ -179,13 +175,17 @@ public record RepairPlanner(RepairSituation s) {
             cluster = cluster.with(cluster.view()
                     .afterReplicate(one.node().id(), Optional.of(one.primary().id())));
         }
-        boolean pinned =
-                copies.second().isPresent() && NodeMoves.needsPin(copies.first().node());
+        List<Member> pinned = NodeMoves.toPin(copies);
+        for (Member node : pinned) {
+            if (Decisions.settingsDenied(cluster, node.id())) {
+                return denied(List.of("config|set"), node);
+            }
+        }
         RepairRecord.Change change = new RepairRecord.Change(
                 move(copies.first()),
                 copies.second().map(this::move),
                 RepairRecord.Phase.PREPARED,
-                pinned,
+                pinned.stream().map(Member::id).toList(),
                 s.now(),
                 s.now());
         return new RepairDecision.Act(
@@ -199,6 +199,12 @@ public record RepairPlanner(RepairSituation s) {
                 attachment.node().id(),
                 NodeMoves.slotOf(attachment.primary()),
                 s.view().primaryOf(attachment.node().id()).filter(Member::voter).map(NodeMoves::slotOf));
+    }
+
+    private static RepairDecision denied(List<String> commands, Member node) {
+        return new RepairDecision.Wait(
+                RepairReason.StepRefused,
+                "The Redis user lacks +" + String.join(" +", commands) + " on " + node.name() + ". Grant that");
     }
 
     private static RepairDecision held(Decision decision) {

@@ -34,6 +34,11 @@ public record RepairSituation(
         return new RepairSituation(remembered, mode, record, manager, busy, rest, now);
     }
 
+    /** Returns the record without the attempts that no longer count. */
+    public RepairRecord currentRecord() {
+        return mode == PlacementMode.KEEP ? RepairRecord.NONE.with(record.change()) : record.withoutOldAttempts(now);
+    }
+
     boolean mayCopy() {
         return mode == PlacementMode.REPAIR && manager.isEmpty();
     }

@@ -1,7 +1,6 @@
 package dev.redismaintenance.plan.repair;
 
 import dev.redismaintenance.cluster.view.Member;
-import dev.redismaintenance.plan.FailureDomain;
 import dev.redismaintenance.plan.replica.RepairChecks;
 import java.util.Comparator;
 import java.util.List;
@@ -35,7 +34,7 @@ record ReplicaSources(ClusterLayout layout, ShardLayout target) {
         return wanted().filter(this::isSurplus)
                 .map(source -> new Option(
                         source.failover(),
-                        new PlacementChange.Copies(attachment(source, target), Optional.empty(), false),
+                        new PlacementChange.Copies(attachment(source, target)),
                         source.removedFrom(layout).with(target.plus(source.node()))));
     }
 
@@ -55,10 +54,15 @@ record ReplicaSources(ClusterLayout layout, ShardLayout target) {
         ShardLayout waiting = substitute.rest().filter(target::isSameShard).orElse(target);
         boolean withoutReplica =
                 waiting.replicas().isEmpty() && !target.replicas().isEmpty();
+        List<Member> migrating =
+                target.replicas().isEmpty() ? donor.plus(substitute.node()).replicas() : List.of();
         return new Option(
                 source.failover(),
                 new PlacementChange.Copies(
-                        attachment(substitute, donor), Optional.of(attachment(source, target)), withoutReplica),
+                        attachment(substitute, donor),
+                        Optional.of(attachment(source, target)),
+                        withoutReplica,
+                        migrating),
                 substitute
                         .removedFrom(layout)
                         .with(donor.minus(source.node()).plus(substitute.node()))
@@ -124,8 +128,7 @@ record ReplicaSources(ClusterLayout layout, ShardLayout target) {
     private boolean isNoWorse(ShardLayout after, ShardLayout before) {
         return !after.replicas().isEmpty()
                 && acceptsWrites(after)
-                && Stream.of(FailureDomain.WORKER, layout.domain())
-                        .allMatch(domain -> after.survives(domain) || !before.survives(domain));
+                && layout.allDomains().stream().allMatch(domain -> after.survives(domain) || !before.survives(domain));
     }
 
     private static boolean acceptsWrites(ShardLayout shard) {

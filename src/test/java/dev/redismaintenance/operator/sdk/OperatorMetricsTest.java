@@ -10,6 +10,7 @@ import dev.redismaintenance.api.GateAnswer;
 import dev.redismaintenance.api.GateStatus;
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.api.NodeMaintenanceStatus;
+import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.kubernetes.LeaseState;
 import dev.redismaintenance.memory.CallCounter;
 import dev.redismaintenance.memory.Topology;
@@ -235,5 +236,15 @@ class OperatorMetricsTest {
             assertEquals(known.get(meter.getId().getName()).labels().stream().map(l -> l.text()).collect(Collectors.toSet()),
                     meter.getId().getTags().stream().map(Tag::getKey).collect(Collectors.toSet()), meter.getId().getName());
         }
+    }
+
+    @Test
+    void the_steps_of_a_repair_are_counted_by_their_kind() {
+        Step step = new Step.Replicate(new NodeId("a".repeat(40)), new NodeId("b".repeat(40)));
+
+        metrics.repairStep(step);
+        metrics.repairStep(step);
+
+        assertEquals(List.of(2.0, 0.0), List.of(count(Metric.REPAIR_STEPS, "Replicate"), count(Metric.REPAIR_STEPS, "Handover")));
     }
 }

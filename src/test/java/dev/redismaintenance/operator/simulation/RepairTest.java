@@ -405,4 +405,65 @@ class RepairTest {
 
         assertEquals(16, Collections.frequency(commands(), "replicate"));
     }
+
+    @ParameterizedTest
+    @EnumSource(Flavour.class)
+    void a_spare_beside_a_primary_without_a_replica_frees_a_replica_of_another_shard(Flavour flavour) {
+        create(
+                List.of(Topology.of(List.of(0, 1, 1), 1)
+                        .onMachine("worker-0", "cache-0", "cache-5")
+                        .onMachine("worker-1", "cache-1", "cache-4")
+                        .onMachine("worker-2", "cache-2", "cache-3")),
+                flavour,
+                "repair");
+        namespace.within(
+                400,
+                "the spare has a shard",
+                () -> cache.servers.primaryOf("cache-5").isPresent());
+
+        List<String> replicas = replicasOf(cache.servers.primaryOf("cache-5").orElseThrow());
+        assertEquals(2, replicas.size());
+        replicas.forEach(
+                pod -> assertEquals(1, cache.servers.changedSettings(pod).size(), pod));
+        awaitResilient(100);
+    }
+
+    @Test
+    void no_replica_leaves_a_primary_whose_deletion_the_cache_has_not_seen() {
+        create(SWAPPED, "repair");
+        namespace.within(60, "the rest has begun", () -> reports.names().contains("cache"));
+        namespace.seconds(15);
+        namespace.operators.get(0).lag(20);
+        namespace.pods.terminating("cache-0");
+        namespace.seconds(15);
+
+        assertEquals(List.of(), events(EventReason.RepairStep));
+    }
+
+    @Test
+    void a_hundred_pods_in_three_zones_get_a_complete_plan() {
+        create(
+                SharedNamespace.pairs(
+                        IntStream.range(0, 100).map(pod -> pod / 2 % 3).toArray()),
+                "keep");
+        IntStream.range(0, 3).forEach(worker -> namespace.pods.zone("worker-" + worker, "zone-" + worker));
+
+        ProtectedClusterStatus.Repair shown = awaitRepair(RepairReason.OnlyReported);
+
+        assertEquals(50, shown.stepsLeft());
+        assertEquals(10, shown.steps().size());
+    }
+
+    @Test
+    void the_sharded_subscribers_of_a_primary_are_closed_after_its_failover_and_no_others() {
+        create(CROWDED, "failover");
+        List.of("cache-0", "cache-1").forEach(cache.servers::subscribe);
+
+        awaitResilient(60);
+
+        assertEquals(
+                List.of("cache-0"),
+                cache.pods().stream().filter(cache.servers::hasSubscriber).toList());
+        assertEquals(1, events(EventReason.SubscribersClosed).size());
+    }
 }

@@ -67,16 +67,8 @@ final class AllLayouts {
         return distance((layout, pod) -> true);
     }
 
-    /**
-     * A shard without a replica has to get one directly, because the servers could take the only replica in sync from a shard that gets a
-     * second. In the clusters of the test, only a spare can be that replica.
-     */
     boolean isReachableSafely() {
-        boolean helpless = IntStream.range(0, shards)
-                .filter(shard -> Collections.frequency(start, shard) == 1)
-                .anyMatch(shard -> IntStream.range(0, pods.size())
-                        .noneMatch(pod -> start.get(pod) == SPARE && isSafe(moved(start, pod, shard), shard)));
-        return !helpless && distance(this::mayLeave).isPresent();
+        return distance(this::mayLeave).isPresent();
     }
 
     private boolean mayLeave(List<Integer> layout, int pod) {

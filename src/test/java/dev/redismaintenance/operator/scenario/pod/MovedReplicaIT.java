@@ -2,6 +2,7 @@ package dev.redismaintenance.operator.scenario.pod;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.redismaintenance.cluster.NodeId;
@@ -31,8 +32,10 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import redis.clients.jedis.Jedis;
 
 /** A replica changes its shard on real servers, by the operator's command and by the pasted advice. */
@@ -52,13 +55,17 @@ class MovedReplicaIT {
 
     /** The first two shards have both copies on one worker each, and the third shard has them on a third worker. */
     private RedisCluster cluster(String image) {
+        return cluster(image, "worker-2", "worker-3");
+    }
+
+    private RedisCluster cluster(String image, String workerOfFourth, String workerOfFifth) {
         RedisCluster cluster = RedisCluster.on(ground.client, ground.kubelet)
                 .namespace(ground.namespace)
                 .name("cache")
                 .image(image)
                 .primaries(3)
                 .replicasPerPrimary(1)
-                .layout("worker-1", "worker-2", "worker-3", "worker-1", "worker-2", "worker-3")
+                .layout("worker-1", "worker-2", "worker-3", "worker-1", workerOfFourth, workerOfFifth)
                 .args("--cluster-node-timeout", "2000")
                 .create();
         cluster.loadData(300_000);
@@ -120,6 +127,40 @@ class MovedReplicaIT {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"cluster|reset", "cluster|meet"})
+    void a_replica_that_may_not_be_detached_stays_in_its_shard(String command) {
+        try (RedisCluster cluster = cluster("redis:8.0")) {
+            ask(cluster, "cache-4", server -> server.aclSetUser("default", "-" + command));
+
+            ServerException refusal =
+                    assertThrows(ServerException.class, () -> attach(servers, cluster, "cache-4", "cache-0"));
+
+            assertEquals(ServerException.Kind.NotPermitted, refusal.kind());
+            assertTrue(follows(cluster, "cache-4", "cache-1"));
+        }
+    }
+
+    @Test
+    void a_replica_with_the_last_keys_of_its_shard_stays_there() {
+        try (RedisCluster cluster = cluster("redis:8.0")) {
+            ask(cluster, "cache-4", server -> server.configSet(Setting.REPLICA_NO_FAILOVER, "yes"));
+            String primary = cluster.nodeId("cache-1");
+            long keys = ask(cluster, "cache-4", Jedis::dbSize);
+            ground.kubelet.kill("cache-1");
+            await().atMost(PATIENCE)
+                    .until(() -> ask(cluster, "cache-4", Jedis::clusterNodes)
+                            .lines()
+                            .anyMatch(row -> row.startsWith(primary) && row.contains("disconnected")));
+
+            ServerException refusal =
+                    assertThrows(ServerException.class, () -> attach(servers, cluster, "cache-4", "cache-0"));
+
+            assertTrue(refusal.getMessage().contains("the last keys of its shard"), refusal::getMessage);
+            assertEquals(keys, ask(cluster, "cache-4", Jedis::dbSize));
+        }
+    }
+
+    @ParameterizedTest
     @Variants({"redis:8.0", "redis:7.0", "redis:8.8", "valkey:8.1", "valkey:9.1"})
     void the_pasted_swap_moves_its_second_replica_only_when_the_first_is_in_sync(String image) throws Exception {
         try (RedisCluster cluster = cluster(image)) {
@@ -144,17 +185,45 @@ class MovedReplicaIT {
         }
     }
 
+    @Test
+    void the_pasted_commands_give_a_shard_its_first_replica_and_keep_the_servers_from_moving_another()
+            throws Exception {
+        try (RedisCluster cluster = cluster("valkey:9.1", "worker-3", "worker-2")) {
+            servers.letGo(new Endpoint(cluster.ip("cache-3"), cluster.port("cache-3"), ConnectionSettings.PLAIN));
+            await().atMost(PATIENCE)
+                    .until(() -> view().agreed()
+                            && view().ofPod("cache-3").orElseThrow().emptyPrimary());
+            Stream.of("cache-1", "cache-2").forEach(pod -> delayCopies(cluster, pod, 8));
+
+            Process shell = paste(cluster, "valkey:9.1", advice());
+
+            assertTrue(shell.waitFor(PATIENCE));
+            await().atMost(PATIENCE).until(() -> view().agreed() && !PlacementRepair.isNeeded(view()));
+            for (String pod : cluster.pods()) {
+                assertEquals(
+                        List.of("yes"),
+                        List.copyOf(cluster.settings(pod, Setting.ALLOW_REPLICA_MIGRATION)
+                                .values()),
+                        pod);
+            }
+        }
+    }
+
     private static boolean follows(RedisCluster cluster, String pod, String primary) {
         return ask(cluster, pod, server -> server.info("replication"))
                 .contains("master_host:" + cluster.ip(primary) + "\r");
     }
 
-    private String advice() throws KubernetesException {
-        ClusterView view = new ClusterOverview(new Fabric8Kubernetes(ground.client), servers, Runnable::run)
+    private ClusterView view() throws KubernetesException {
+        return new ClusterOverview(new Fabric8Kubernetes(ground.client), servers, Runnable::run)
                 .look(ground.namespace, pod -> true)
                 .view();
+    }
+
+    private String advice() throws KubernetesException {
+        ClusterView view = view();
         String advice = new RepairAdvice(FailureDomain.WORKER).of(view, PlacementRepair.plan(view, true));
-        return advice.substring(advice.indexOf("kubectl"));
+        return advice.split(": ", 2)[1];
     }
 
     /** The kubectl of this shell runs its script at once, with a client that connects to the pod. */
