@@ -7,6 +7,7 @@ import dev.redismaintenance.cluster.slots.OpenSlot;
 import dev.redismaintenance.cluster.text.Plural;
 import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.Member;
+import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -62,7 +63,8 @@ final class ClusterHealthy implements Gate {
         }
         if (!down.isEmpty()) {
             return Verdict.refused(ClusterHealthy, "primaries with slots are not healthy: "
-                    + down.stream().map(m -> m.name() + " (" + why(m) + ")").collect(Collectors.joining(", ")) + ". Repair them first");
+                    + down.stream().map(m -> m.name() + " (" + why(m) + ")").collect(Collectors.joining(", ")) + ". Repair them first"
+                    + promotions(view));
         }
         List<Member> full = view.voters().filter(m -> !question.begun() && m.diskTrouble().isPresent())
                 .filter(m -> question.after().member(m.id()).filter(Member::voter).isPresent()).toList();
@@ -76,6 +78,20 @@ final class ClusterHealthy implements Gate {
         long shards = view.voters().count();
         return Verdict.passed(ClusterHealthy, shards + (shards == 1 ? " primary owns" : " primaries own") + " all " + SlotRanges.ALL
                 + " slots, and all nodes agree");
+    }
+
+    /**
+     * Returns the way out for primaries that no pod runs any more. A replica that has restarted never stands for election, and no
+     * replica is elected without a majority (clusterHandleSlaveFailover).
+     */
+    private static String promotions(ClusterView view) {
+        boolean majority = view.voters().filter(Member::reachable).count() >= view.quorum();
+        List<String> commands = view.voters().filter(m -> m.failing() && m.pod().isEmpty())
+                .flatMap(lost -> view.replicasOf(lost.id()).stream().filter(Member::reachable)
+                        .max(Comparator.comparingLong(m -> m.report().orElseThrow().replication().offset())).stream())
+                .map(replica -> "CLUSTER FAILOVER " + (majority ? "FORCE" : "TAKEOVER") + " on " + replica.name()).sorted().toList();
+        return commands.isEmpty() ? "" : ". If a primary has lost its files and no replica is elected, accept the data of a replica, which "
+                + "may be older: " + some(commands);
     }
 
     private static String cannotWrite(Member m) {

@@ -18,6 +18,7 @@ import java.util.Set;
  * @param unjoined the empty servers that run outside the cluster, while it misses a copy of the pod's shard
  * @param copy whether the pod's eviction needs and justifies a copy
  * @param deletion present if the request waits only for a failover
+ * @param stalled the maintenance was stalled at its last look
  */
 public record AutomaticRequest(
         Optional<LeaveRequest.Kind> kind,
@@ -27,7 +28,8 @@ public record AutomaticRequest(
         Set<NodeId> moving,
         List<Member> unjoined,
         CopyNeed copy,
-        Optional<PendingDeletion> deletion) {
+        Optional<PendingDeletion> deletion,
+        boolean stalled) {
 
     public boolean isUpdate() {
         return kind.equals(Optional.of(LeaveRequest.Kind.Update));

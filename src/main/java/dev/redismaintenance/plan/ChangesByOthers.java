@@ -118,9 +118,12 @@ public record ChangesByOthers(
                 && node.report().filter(report -> report.currentEpoch() == 0).isPresent();
     }
 
-    /** Another operator may have removed the ID of a detached node while that was down. */
+    /**
+     * Another operator may have removed the ID of a detached node while that was down. A node that was seen as an empty primary had been
+     * joined again after its reset.
+     */
     private boolean wasDetached(Member node) {
-        boolean restarted = !runs.isEmpty() && !isSameRun(node);
+        boolean restarted = !runs.isEmpty() && !isSameRun(node) && !wasSeen(Standing.PRIMARY);
         return (mayBeEmptied() || lent.contains(node.id())) && (restarted || !isForgotten(view, node));
     }
 

@@ -14,6 +14,7 @@ import dev.redismaintenance.operator.resource.MaintenanceRequest;
 import dev.redismaintenance.plan.PendingDeletion;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Situation;
+import dev.redismaintenance.plan.Trouble;
 import dev.redismaintenance.plan.pod.DeletionCost;
 import dev.redismaintenance.plan.pod.DeletionPlanner;
 import dev.redismaintenance.plan.pod.ScaleDownLoss;
@@ -141,6 +142,17 @@ public record DeletionCheck(
                     "its replica " + released.get().name()
                             + " is in another maintenance. Wait, or see kubectl get rnm -n "
                             + request.namespace()));
+        }
+        // the pod may have the last copy of a shard, and the controller asks again
+        Optional<Trouble> unreadable = s.trouble()
+                .filter(cause -> cause.reason() == Reason.AuthenticationFailed)
+                .filter(cause -> s.target().filter(Member::reachable).isEmpty()
+                        && scaleDown.filter(how -> !how.toZero()).isPresent());
+        if (unreadable.isPresent()) {
+            return new Result.Decided(refusal(
+                    request,
+                    "the operator cannot log in to its server: "
+                            + unreadable.get().message()));
         }
         Optional<ScaleDownLoss> loss = scaleDown.flatMap(how -> ScaleDownLoss.of(s, how));
         if (loss.isPresent()) {

@@ -85,7 +85,8 @@ record AutomaticSurvey(Kubernetes kubernetes, MaintenanceRequest self, MemberSea
                 moving(s, overdue),
                 unjoined,
                 new CopyNeedSurvey(kubernetes, self).of(s, forced),
-                deletion(s, now));
+                deletion(s, now),
+                self.effective().stage() == Stage.STALLED);
         Permissions rights = s.rights();
         return new Situation(
                 failed.isEmpty() ? view : withoutStateOfFailedShards(view),

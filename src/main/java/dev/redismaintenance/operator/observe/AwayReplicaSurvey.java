@@ -51,6 +51,7 @@ record AwayReplicaSurvey(
             }
         }
         primary.stream().flatMap(p -> rejoining(s, p)).forEach(away::add);
+        primary.stream().flatMap(p -> borrowed(s, p)).forEach(away::add);
         return s.with(s.others().withAway(away));
     }
 
@@ -74,6 +75,26 @@ record AwayReplicaSurvey(
                                 "is detached from its shard until NodeMaintenance " + peer.name() + " has restored it",
                                 "Let that maintenance end first",
                                 false)));
+    }
+
+    /** A replica that another maintenance has borrowed is back soon if that maintenance is ending. Only its snapshot names the shard. */
+    private Stream<AwayReplica> borrowed(Situation s, Member primary) {
+        return s.peers().stream()
+                .filter(peer -> peer.begun() && !peer.wants() && !peer.settled())
+                .flatMap(peer -> snapshots.stream()
+                        .filter(p -> p.podName().equals(peer.podName()))
+                        .flatMap(p -> s.lent().stream()
+                                .sorted()
+                                .filter(id -> p.shardSlots(id).equals(primary.slots())))
+                        .flatMap(id -> s.view().member(id).stream())
+                        .filter(node ->
+                                node.available() && !node.id().equals(primary.id()) && !node.replicaOf(primary.id()))
+                        .map(node -> new AwayReplica(
+                                node.id(),
+                                node.name(),
+                                "returns from another shard",
+                                "Wait until NodeMaintenance " + peer.name() + " has ended",
+                                true)));
     }
 
     /** A pod that has been replaced may start after all, because its worker or its template was the cause. */
@@ -167,17 +188,22 @@ record AwayReplicaSurvey(
 
     /** An automatic maintenance waits for every absent replica anyway, and for a limited time ({@link AutomaticSurvey}). */
     private Optional<AwayReplica> restarting(Situation s, Member replica) {
-        return peersOf(s, replica)
-                .filter(peer -> !self.automatic() && peer.begun())
-                .flatMap(peer -> Optional.ofNullable(pods.get(peer.podName())).stream())
+        Stream<PodFacts> maintained = peersOf(s, replica)
+                .filter(Peer::begun)
+                .flatMap(peer -> Optional.ofNullable(pods.get(peer.podName())).stream());
+        // a server that crashes in its pod may never return, but a new pod is starting
+        Stream<PodFacts> deleted =
+                successors(s, replica).filter(pod -> replica.pod().isEmpty() && !pod.terminating());
+        return Stream.concat(maintained, deleted)
+                .filter(pod -> !self.automatic())
                 .filter(pod -> pod.terminating()
                         || (!pod.running() && pod.reach().standstill().isEmpty()))
                 .findFirst()
                 .map(pod -> new AwayReplica(replica.id(), pod.name(), "is restarting", "Wait until it is back", true));
     }
 
-    /** A drain can leave a pod pending without a maintenance, as when the operator was down. */
-    private Optional<AwayReplica> unscheduled(Situation s, Member replica) throws KubernetesException {
+    /** Returns the pods that may be the next pod of a silent replica. */
+    private Stream<PodFacts> successors(Situation s, Member replica) {
         Set<Reach.Controller> controllers = s.view().all().stream()
                 .flatMap(m -> m.pod().flatMap(pod -> pod.reach().controller()).stream())
                 .collect(Collectors.toSet());
@@ -185,9 +211,15 @@ record AwayReplicaSurvey(
                 pod -> pod.reach().controller().filter(controllers::contains).isPresent()
                         && s.peers().stream().noneMatch(peer -> peer.podName().equals(pod.name()));
         Optional<String> name = podName(s, replica);
-        Optional<PodFacts> pending = pods.values().stream()
-                .filter(pod -> !replica.reachable() && pod.kubernetesNode().isEmpty())
-                .filter(pod -> name.map(pod.name()::equals).orElseGet(() -> unknown.test(pod)))
+        return pods.values().stream()
+                .filter(pod -> !replica.reachable())
+                .filter(pod -> name.map(pod.name()::equals).orElseGet(() -> unknown.test(pod)));
+    }
+
+    /** A drain can leave a pod pending without a maintenance, as when the operator was down. */
+    private Optional<AwayReplica> unscheduled(Situation s, Member replica) throws KubernetesException {
+        Optional<PodFacts> pending = successors(s, replica)
+                .filter(pod -> pod.kubernetesNode().isEmpty())
                 .findFirst();
         if (pending.isEmpty()) {
             return Optional.empty();

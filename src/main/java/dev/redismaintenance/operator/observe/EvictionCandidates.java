@@ -87,14 +87,15 @@ final class EvictionCandidates {
         String namespace = resource.namespace();
         String machine = resource.spec().getNodeName();
         int missing = need.count();
+        String released = need.onReleasedWorker() ? " but on workers that another NodeMaintenance has released" : "";
         List<String> fitNewNode = new ArrayList<>();
         Map<String, Trouble> troubles = new LinkedHashMap<>();
         for (String pod : need.anyOf()) {
             if (missing == 0) {
                 return;
             }
-            String shard =
-                    "the shard of " + need.primary() + " has no copy outside worker " + machine + ", and pod " + pod;
+            String shard = "the shard of " + need.primary() + " has no copy outside worker " + machine + released
+                    + ", and pod " + pod;
             if (asked.stream().anyMatch(e -> e.pod().equals(pod) && e.purpose() == EvictionRecord.Purpose.MOVE)) {
                 troubles.put(
                         pod,

@@ -23,8 +23,9 @@ public final class PodsToReschedule {
      * @param primary the name of the shard's primary
      * @param anyOf   the pods that could move, the best first
      * @param count   how many of them must move
+     * @param onReleasedWorker the shard has further copies, on workers that may go down
      */
-    public record Need(String primary, List<String> anyOf, int count) {
+    public record Need(String primary, List<String> anyOf, int count, boolean onReleasedWorker) {
         public Need {
             anyOf = List.copyOf(anyOf);
         }
@@ -59,7 +60,8 @@ public final class PodsToReschedule {
                                         replicas.stream(),
                                         here.contains(primary.id()) ? Stream.of(primary.name()) : Stream.of())
                                 .toList(),
-                        Math.min(lacking, replicas.size())));
+                        Math.min(lacking, replicas.size()),
+                        shard.stream().anyMatch(m -> released.contains(m.id()) && !here.contains(m.id()))));
             } else if (here.contains(primary.id()) && staying == 0 && primary.available()) {
                 withoutCopy.add(primary);
             }
@@ -68,7 +70,8 @@ public final class PodsToReschedule {
             needs.add(new Need(
                     withoutCopy.get(0).name(),
                     withoutCopy.stream().map(Member::name).sorted().toList(),
-                    1));
+                    1,
+                    false));
         }
         return List.copyOf(needs);
     }

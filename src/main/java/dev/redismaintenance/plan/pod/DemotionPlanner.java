@@ -13,6 +13,7 @@ import dev.redismaintenance.gate.Room;
 import dev.redismaintenance.gate.Verdict;
 import dev.redismaintenance.plan.ArrivingPods;
 import dev.redismaintenance.plan.AssumedOutages;
+import dev.redismaintenance.plan.AutomaticRequest;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Decisions;
 import dev.redismaintenance.plan.Reason;
@@ -284,9 +285,23 @@ final class DemotionPlanner {
         return replacement().or(candidates::returning).flatMap(replica -> ReplicaHold.ofBrokenLink(s, target, replica));
     }
 
+    /** A pod on its way home gives way to each request that waits. So a stalled request stays stalled until that replica is home. */
     private Decision await() {
+        Decision hold = hold();
+        boolean givesWay = s.automatic().filter(AutomaticRequest::stalled).isPresent()
+                && s.peers().stream()
+                        .filter(peer -> peer.is(Peer.Is.HOMEWARD) && !peer.is(Peer.Is.AWAY))
+                        .flatMap(peer -> peer.node().flatMap(s.view()::member).stream())
+                        .anyMatch(node -> node.replicaOf(target.id()));
+        return givesWay && hold instanceof Decision.Wait ? Decisions.refuse(hold.reason(), hold.message()) : hold;
+    }
+
+    private Decision hold() {
         return brokenLink()
                 .or(() -> candidates.returning().map(replica -> candidates.awaitReturning()))
+                // a pod that arrives empty may belong to any shard, and a lost replica is certain
+                .or(() -> ReplicaHold.unjoined(s, target)
+                        .filter(hold -> s.automatic().orElseThrow().moving().isEmpty()))
                 .or(() -> arriving()
                         .map(pod -> Decisions.wait(
                                 Reason.WaitingForReplica,

@@ -40,7 +40,7 @@ final class ReplicaHold {
                 });
     }
 
-    private static Optional<Decision> unjoined(Situation s, Member primary) {
+    static Optional<Decision> unjoined(Situation s, Member primary) {
         List<Member> empty = s.automatic().map(AutomaticRequest::unjoined).orElse(List.of());
         Optional<Member> lost = ShardCopies.of(s.view(), primary).stream()
                 .filter(m -> !m.reachable() && m.pod().isEmpty())

@@ -9,6 +9,7 @@ import dev.redismaintenance.cluster.pod.UpdatePlan;
 import dev.redismaintenance.memory.Topology;
 import dev.redismaintenance.operator.drains.Disruption;
 import dev.redismaintenance.operator.simulation.world.SingleCluster;
+import dev.redismaintenance.server.ServerException;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -123,5 +124,17 @@ class ScaleDownTest {
         k.namespace.scaleDown = new ScaleDown(true, true);
 
         assertEquals(Optional.empty(), k.ask("cache-2", REMOVAL, false));
+    }
+
+    @Test
+    void a_pod_is_held_until_the_operator_can_log_in_to_its_server() {
+        SingleCluster k = SingleCluster.ofThreeWorkers();
+        k.scaledDown.add("cache-5");
+        k.world.cluster.trouble("cache-5", ServerException.Kind.AuthenticationFailed, "WRONGPASS");
+
+        assertTrue(k.ask("cache-5", REMOVAL, false).orElseThrow().contains("cannot log in to its server"));
+
+        k.world.cluster.noTrouble("cache-5");
+        assertEquals(Optional.empty(), k.insist("cache-5", REMOVAL));
     }
 }
