@@ -28,6 +28,7 @@ public final class Scheduler {
     private final Map<String, Integer> probed = new TreeMap<>();
     private final Map<String, String> bound = new HashMap<>();
     private final Map<String, String> fits = new HashMap<>();
+    private final Map<String, String> preferred = new HashMap<>();
     private final Map<String, List<String>> apart = new HashMap<>();
     private final Map<String, Integer> startSeconds = new HashMap<>();
     private final List<String> evictions = new ArrayList<>();
@@ -72,6 +73,11 @@ public final class Scheduler {
     /** Pods go to any worker that can take them, as when other workloads outweigh the preferred anti-affinity. */
     public void placeAtRandom(Random random) {
         chance = Optional.of(random);
+    }
+
+    /** The next successor of the pod starts on this worker, if that can take it. */
+    public void preferOnce(String pod, String machine) {
+        preferred.put(pod, machine);
     }
 
     /** Gives the pods a preferred anti-affinity to each other. */
@@ -251,7 +257,11 @@ public final class Scheduler {
             Optional<String> machine = place(pod);
             if (machine.isPresent() && evicted.merge(pod, -1, Integer::sum) <= 0) {
                 evicted.remove(pod);
-                pods.place(pod, chance.map(random -> anyMachine(pod, random)).orElse(machine.get()));
+                String chosen = chance.map(random -> anyMachine(pod, random)).orElse(machine.get());
+                Optional<String> wished = Optional.ofNullable(preferred.remove(pod));
+                pods.place(
+                        pod,
+                        wished.filter(eligibleMachines(pod).toList()::contains).orElse(chosen));
                 awaitProbe(pod);
             }
         }

@@ -126,8 +126,18 @@ class OperatorPropertyTest {
             2_000_269L, // a moved replica lost its files after its new primary had failed over, and was sent back
             2_000_278L, // a wait for a replica with a local volume did not name the uncordon
             2_000_358L, // neither did the refusal for a last copy
-            3_000_011L, // the servers moved a replica to a shard without one during a swap, and another shard lost its
-            // own
+            3_000_011L, // during a swap, the servers moved a shard's only synced replica to an orphan
+            3_000_160L, // a repair for the workers took a replica from a shard that had survived a zone
+            3_000_179L, // the same, in a swap
+            3_000_090L, // slots moved while their replica was returning from a loan
+            3_000_115L, // a person's maintenance moved slots while their deleted replica was starting
+            3_000_156L, // no refusal named the way out after the majority had lost its files
+            3_000_306L, // neither did a status after a primary had lost its files, and its replica had restarted
+            3_000_182L, // a restarted node was added again after del-node, because it had been detached before
+            3_000_474L, // the same, after its slots had returned
+            3_000_256L, // a pod on its way home and a refused drain took the turn from each other
+            3_000_282L, // a scale-down removed a primary to which the operator could not log in
+            3_000_291L, // a borrowed replica did not return, because its former primary had been a spare
             1_200_271L // a drain and an update asked in turns, and every second refusal named no cause
             );
 
@@ -135,7 +145,11 @@ class OperatorPropertyTest {
             // an update waits for a replica whose slots are away for a person's maintenance
             new KnownFault(980_542, Rule.SAFE_POD_GOES, "cache-3 is held for nothing"),
             // a new operator pod cannot log in after the Secret has changed, so it holds the pod
-            new KnownFault(940_194, Rule.SAFE_POD_GOES, "cache-6 is held for nothing"));
+            new KnownFault(940_194, Rule.SAFE_POD_GOES, "cache-6 is held for nothing"),
+            new KnownFault(3_000_282, Rule.SAFE_POD_GOES, "cache-2 is held for nothing"),
+            // a person's maintenance with podName has released a worker that still has a primary, so its replica must
+            // stay
+            new KnownFault(3_000_323, Rule.SAFE_POD_GOES, "cache-2 is held for nothing"));
 
     private static final int SMALLEST_SAMPLE = 20;
 

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -25,7 +26,7 @@ final class Administrator implements Oracle {
     private static final Pattern COMMAND = Pattern.compile("kubectl (delete|describe) pod (\\S+) -n cache");
     private static final Pattern MEET = Pattern.compile("on (\\S+): CLUSTER MEET (\\S+)");
 
-    private static final Pattern FORCE = Pattern.compile("CLUSTER FAILOVER FORCE on ([a-z]+-[0-9]+)");
+    private static final Pattern FORCE = Pattern.compile("CLUSTER FAILOVER (FORCE|TAKEOVER) on ([a-z]+-[0-9]+)");
     private static final Pattern UNREADY = Pattern.compile("not ready or being replaced: ([a-z0-9-]+)");
     private static final Pattern FORGET = Pattern.compile("CLUSTER FORGET ([0-9a-f]{40})");
 
@@ -133,7 +134,27 @@ final class Administrator implements Oracle {
 
     /** Does what the status of a maintenance advises. */
     Optional<String> followStatus() {
-        return forceFailover().or(this::skipRestore).or(this::acceptPassword);
+        return forceFailover().or(this::skipRestore).or(this::acceptPassword).or(this::giveUpSlots);
+    }
+
+    /** Follows that advice only for a pod whose files were lost without the operator's release. */
+    private Optional<String> giveUpSlots() {
+        for (NodeMaintenance m : run.maintenances()) {
+            Optional<TrueCluster> cluster = Optional.ofNullable(m.getSpec().getPodName())
+                    .filter(pod -> run.clusterOf(pod).lostFiles.contains(pod))
+                    .map(run::clusterOf);
+            Matcher lost = FORGET.matcher(run.namespace
+                    .condition(m.getMetadata().getName(), ConditionType.Ready)
+                    .map(Condition::getMessage)
+                    .filter(message -> message.contains("To give those keys up"))
+                    .orElse(""));
+            if (cluster.isPresent() && lost.find()) {
+                cluster.get().changes();
+                cluster.get().servers.personGivesUpSlotsOf(new NodeId(lost.group(1)));
+                return Optional.of(lost.group() + ", and --cluster fix");
+            }
+        }
+        return Optional.empty();
     }
 
     /** An update stops without a hold if the last updated pod cannot replicate. Only its maintenance names the repair then. */
@@ -152,21 +173,29 @@ final class Administrator implements Oracle {
 
     /** Follows that advice only for a shard whose primary has lost its files. */
     private Optional<String> forceFailover() {
-        Optional<String> replica = run.maintenances().stream()
+        Optional<MatchResult> advice = run.maintenances().stream()
                 .flatMap(m -> run.namespace.condition(m.getMetadata().getName(), ConditionType.Ready).stream())
                 .flatMap(ready -> FORCE.matcher(ready.getMessage()).results())
-                .map(found -> found.group(1))
-                .filter(pod -> run.clusterOf(pod)
-                        .servers
-                        .primaryOf(pod)
-                        .filter(run.clusterOf(pod).pods()::contains)
-                        .isEmpty())
+                .filter(found -> hasLostPrimary(found.group(2)))
                 .findFirst();
-        replica.ifPresent(pod -> {
-            run.clusterOf(pod).changes();
-            run.clusterOf(pod).servers.personForcesFailover(pod);
+        advice.ifPresent(found -> {
+            TrueCluster cluster = run.clusterOf(found.group(2));
+            cluster.changes();
+            if (found.group(1).equals("FORCE")) {
+                cluster.servers.personForcesFailover(found.group(2));
+            } else {
+                cluster.servers.personTakesOver(found.group(2));
+            }
         });
-        return replica.map(pod -> "CLUSTER FAILOVER FORCE on " + pod);
+        return advice.map(MatchResult::group);
+    }
+
+    private boolean hasLostPrimary(String replica) {
+        TrueCluster cluster = run.clusterOf(replica);
+        return cluster.servers
+                .primaryOf(replica)
+                .filter(cluster.pods()::contains)
+                .isEmpty();
     }
 
     /** The servers elect no replica that has restarted since its primary was lost. A person promotes it, with or without the operator. */

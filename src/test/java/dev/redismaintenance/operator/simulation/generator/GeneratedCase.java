@@ -50,6 +50,7 @@ public final class GeneratedCase {
     private final Map<String, String> placements = new TreeMap<>();
     private final int restBeforeEvents;
     private final RepairIsSafe repairs;
+    private final DeletedPods deleted;
     private boolean repairing;
     private final Dice events;
     private final boolean withDeletions;
@@ -60,6 +61,8 @@ public final class GeneratedCase {
     private final Map<String, List<String>> nodeIds = new HashMap<>();
 
     private final Set<String> evictedByOperator = new HashSet<>();
+    private final Map<String, Integer> lostAtComparison = new HashMap<>();
+    private int comparedAfter = -1;
     private int progress;
     private int progressAt;
 
@@ -76,6 +79,7 @@ public final class GeneratedCase {
         // the first step follows after 20 seconds, so the first events meet it in many cases
         restBeforeEvents = placements.isEmpty() ? 0 : ofRepair.between(0, 30);
         repairs = new RepairIsSafe(run);
+        deleted = new DeletedPods(run);
         run.namespace.watchedBy(new LoopListener() {
             @Override
             public void decided(NodeMaintenance resource, Decision decision) {
@@ -102,6 +106,7 @@ public final class GeneratedCase {
                         new StatusIsTrue(run),
                         verdicts,
                         repairs,
+                        deleted,
                         administrator)
                 : List.of();
         if (!withOperator) {
@@ -121,8 +126,10 @@ public final class GeneratedCase {
         try {
             boolean ended = ours.play(() -> ours.run.firstRequestOverAfter().isPresent());
             int granted = ours.run.firstRequestOverAfter().orElse(0);
+            ours.deleted.repeatIn(control.run);
+            control.comparedAfter = ours.run.secondsOfEvents();
             control.play(() -> control.run.secondsOfEvents() >= granted);
-            ours.compareWith(control.run, ended);
+            ours.compareWith(control, ended);
         } catch (AssertionError | RuntimeException e) {
             ours.run.findings.violated(
                     Rule.INVARIANTS,
@@ -298,6 +305,9 @@ public final class GeneratedCase {
         }
         if (run.withOperator) {
             run.withShards().forEach(this::observe);
+        } else if (run.secondsOfEvents() == comparedAfter) {
+            run.withShards()
+                    .forEach(cluster -> lostAtComparison.put(cluster.name, cluster.servers.keysWithLostWrites()));
         }
     }
 
@@ -317,11 +327,15 @@ public final class GeneratedCase {
         }
     }
 
-    private void compareWith(Run control, boolean ended) {
+    private void compareWith(GeneratedCase other, boolean ended) {
+        Run control = other.run;
         for (TrueCluster cluster : run.withShards()) {
             TrueCluster without = control.clusters.get(run.clusters.indexOf(cluster));
             int lost = cluster.servers.keysWithLostWrites();
-            int lostWithout = without.servers.keysWithLostWrites();
+            // a destroyed shard ends the case, and later events of the control can bring a pod back to its files
+            int lostWithout = Math.max(
+                    without.servers.keysWithLostWrites(),
+                    ended ? 0 : other.lostAtComparison.getOrDefault(without.name, 0));
             run.findings.reach(
                     State.HARM_WITHOUT_OPERATOR,
                     lostWithout > lost

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /** One run of a case: its namespace, the true state of its clusters, and the events that are still going on. */
@@ -54,6 +55,7 @@ final class Run {
 
     private Optional<Integer> firstRequestOverAfter = Optional.empty();
     private boolean forcing;
+    private Consumer<String> afterDeletion = pod -> {};
     private int eventsBeganAt;
     private int unfinished;
     private int pausesUntil;
@@ -137,10 +139,15 @@ final class Run {
         if (namespace.pods.exists(pod) && !namespace.pods.isTerminating(pod)) {
             story.tell(pod + " is deleted");
             clusterOf(pod).changes();
+            afterDeletion.accept(pod);
             forcing = true;
             namespace.pods.scheduler().evict(pod);
             forcing = false;
         }
+    }
+
+    void onDeletion(Consumer<String> listener) {
+        afterDeletion = listener;
     }
 
     /** Returns whether the pod that stops right now does so without having asked. */

@@ -1,0 +1,44 @@
+package dev.redismaintenance.operator.simulation.generator;
+
+import dev.redismaintenance.memory.Pods;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Lets a deleted pod start on the same worker in the control as with the operator. On a hostPath, the worker decides whether the pod finds
+ * its files, and that luck says nothing about the operator.
+ */
+final class DeletedPods implements Oracle {
+    private final Run run;
+    private final Set<String> restarting = new HashSet<>();
+    private final Map<String, Deque<String>> workers = new HashMap<>();
+
+    DeletedPods(Run run) {
+        this.run = run;
+        run.onDeletion(restarting::add);
+    }
+
+    @Override
+    public void afterSecond() {
+        Pods pods = run.namespace.pods;
+        for (String pod : List.copyOf(restarting)) {
+            if (pods.exists(pod) && !pods.isTerminating(pod)) {
+                restarting.remove(pod);
+                workers.computeIfAbsent(pod, first -> new ArrayDeque<>()).add(pods.machineOf(pod));
+            }
+        }
+    }
+
+    void repeatIn(Run control) {
+        control.onDeletion(pod -> Optional.ofNullable(workers.get(pod))
+                .map(Deque::poll)
+                .filter(worker -> control.clusterOf(pod).volumes == Volumes.HOST_PATH)
+                .ifPresent(worker -> control.namespace.pods.scheduler().preferOnce(pod, worker)));
+    }
+}
