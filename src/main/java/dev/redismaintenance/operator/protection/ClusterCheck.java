@@ -72,7 +72,7 @@ public record ClusterCheck(
         }
         ServerAnswers answers = new ServerAnswers();
         ClusterOverview.Seen seen = preview.cluster(namespace, scheduled.seeds(), answers);
-        ClusterView view = seen.view();
+        ClusterView view = Resilience.withOwnRoles(seen.view());
         roles.compareWith(seen);
         WorkloadGroup group = scheduled.as(view, groups(namespace));
         if (group.workloads().isEmpty()) {

@@ -15,11 +15,23 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Judges whether a cluster survives the failure of any one worker, and of any one zone. This is a pure function. */
 final class Resilience {
     private Resilience() {}
+
+    /** After a failover, the others take the former primary for an empty one until it has told each of them of its new role. */
+    static ClusterView withOwnRoles(ClusterView view) {
+        ClusterView corrected = view;
+        for (Member node : view.all()) {
+            Optional<NodeId> primary = node.report()
+                    .flatMap(report -> report.own().primary())
+                    .filter(id -> node.emptyPrimary()
+                            && view.member(id).filter(Member::voter).isPresent());
+            corrected = primary.isPresent() ? corrected.afterReplicate(node.id(), primary) : corrected;
+        }
+        return corrected;
+    }
 
     private static boolean hasRisk(List<Position> nodes, List<FailureDomain> domains) {
         return domains.stream()
@@ -34,7 +46,7 @@ final class Resilience {
         if (view.blind() || view.voters().findAny().isEmpty()) {
             return Judgement.of(ProtectionReason.ClusterUnread);
         }
-        List<FailureDomain> domains = domains(view);
+        List<FailureDomain> domains = FailureDomain.all(view);
         Set<NodeId> idle =
                 view.all().stream().filter(m -> !works(view, m)).map(Member::id).collect(Collectors.toSet());
         List<Position> all = WorkerLoss.positions(view);
@@ -55,12 +67,6 @@ final class Resilience {
         }
         return misplaced.orElseGet(() ->
                 Judgement.of(domains.size() > 1 ? ProtectionReason.SurvivesZone : ProtectionReason.SurvivesWorker));
-    }
-
-    /** A risk of a worker is also one of its zone.  */
-    private static List<FailureDomain> domains(ClusterView view) {
-        return Stream.concat(Stream.of(FailureDomain.WORKER), FailureDomain.zones(view).stream())
-                .toList();
     }
 
     private static boolean works(ClusterView view, Member node) {
