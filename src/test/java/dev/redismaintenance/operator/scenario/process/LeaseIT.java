@@ -29,7 +29,8 @@ import org.junit.jupiter.api.Test;
 class LeaseIT {
     private static final Set<String> LOOKS = Set.of("selectsPods", "hasLaterGeneration",
             "report", "denied", "keysInSlot", "pods", "pod", "maintenances", "snapshots", "snapshot", "secret", "lease",
-            "writeLease", "refresh", "refreshMaintenances", "version", "glance", "keeper", "hints", "tryWrite", "quotas");
+            "writeLease", "refresh", "refreshMaintenances", "version", "glance", "keeper", "hints", "tryWrite", "quotas",
+            "repairRequests");
     private static final String POD = "cache-1";
 
     @Test
