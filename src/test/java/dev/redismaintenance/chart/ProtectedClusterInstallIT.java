@@ -114,7 +114,7 @@ class ProtectedClusterInstallIT {
                         + AS_OPERATOR
                         + "replace -f - --raw /apis/redis-maintenance.dev/v1alpha1/namespaces/default/protectedclusters/cache/status");
         assertEquals("3", shell(AS_OPERATOR + "get " + RESOURCE + " -A -o jsonpath='{.items[*].status.shards}'"));
-        assertEquals(List.of("list", "watch", "create", "delete"), verbs(AS_OPERATOR, RESOURCE));
+        assertEquals(List.of("list", "watch", "create", "patch", "delete"), verbs(AS_OPERATOR, RESOURCE));
         assertEquals(List.of("list"), verbs(AS_OPERATOR, "poddisruptionbudgets.policy"));
 
         // No controller runs here that would aggregate the roles.

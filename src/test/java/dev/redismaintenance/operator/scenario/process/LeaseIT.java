@@ -50,7 +50,7 @@ class LeaseIT {
             List<String> told = changes(other);
             awaitMoreCalls(other, 1);
             assertEquals(told, changes(other), "while another acts it does not even report");
-            assertTrue(Set.of("event", "writeStatus").containsAll(told), told::toString);
+            assertTrue(Set.of("recordProgress", "event", "writeStatus").containsAll(told), told::toString);
             actor.kill();
             assertTrue(changes(actor).contains("recordTransfers"), () -> text(actor));
             maintenances.awaitReady("patch", Reason.InMaintenance);
