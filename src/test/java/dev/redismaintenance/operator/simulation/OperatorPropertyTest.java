@@ -137,6 +137,7 @@ class OperatorPropertyTest {
             3_000_474L, // the same, after its slots had returned
             3_000_256L, // a pod on its way home and a refused drain took the turn from each other
             3_000_282L, // a scale-down removed a primary to which the operator could not log in
+            3_000_323L, // the oracle counted on a copy whose worker a person's maintenance had released
             3_000_291L, // a borrowed replica did not return, because its former primary had been a spare
             1_200_271L // a drain and an update asked in turns, and every second refusal named no cause
             );
@@ -146,10 +147,7 @@ class OperatorPropertyTest {
             new KnownFault(980_542, Rule.SAFE_POD_GOES, "cache-3 is held for nothing"),
             // a new operator pod cannot log in after the Secret has changed, so it holds the pod
             new KnownFault(940_194, Rule.SAFE_POD_GOES, "cache-6 is held for nothing"),
-            new KnownFault(3_000_282, Rule.SAFE_POD_GOES, "cache-2 is held for nothing"),
-            // a person's maintenance with podName has released a worker that still has a primary, so its replica must
-            // stay
-            new KnownFault(3_000_323, Rule.SAFE_POD_GOES, "cache-2 is held for nothing"));
+            new KnownFault(3_000_282, Rule.SAFE_POD_GOES, "cache-2 is held for nothing"));
 
     private static final int SMALLEST_SAMPLE = 20;
 

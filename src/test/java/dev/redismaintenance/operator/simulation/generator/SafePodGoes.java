@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** {@link Rule#SAFE_POD_GOES}. The pods of a cluster take turns, so it is enough that one of them goes. */
 final class SafePodGoes implements Oracle {
@@ -55,7 +56,7 @@ final class SafePodGoes implements Oracle {
             return true;
         }
         List<String> copies = cluster.otherCopies(pod).stream()
-                .filter(other -> !cluster.isBroken(other))
+                .filter(other -> !cluster.isBroken(other) && !isBesideReleasedPod(other))
                 .toList();
         if (!cluster.servers.up(pod)) {
             return !copies.isEmpty() || (held.update() && cluster.volumes != Volumes.NONE);
@@ -66,6 +67,15 @@ final class SafePodGoes implements Oracle {
         return cluster.hasMajority()
                 && !cluster.isBroken(pod)
                 && copies.stream().anyMatch(this::isOpen);
+    }
+
+    /** A person's maintenance of one pod releases the whole worker, which counts as down then (invariant 3). */
+    private boolean isBesideReleasedPod(String pod) {
+        Pods pods = run.namespace.pods;
+        return run.personsMaintenances.entrySet().stream()
+                .filter(one -> run.namespace.isReleased(one.getKey()))
+                .flatMap(one -> Stream.ofNullable(one.getValue().getPodName()))
+                .anyMatch(released -> pods.machineOf(released).equals(pods.machineOf(pod)));
     }
 
     private boolean isOpen(String pod) {
