@@ -51,7 +51,7 @@ final class Eyes {
         return new Profile(Optional.of(node.users).filter(users -> !denied.contains(OptionalPermission.ACL_USERS)), node.modules,
                 node.connections, node.data.isEmpty() ? 0 : 1, !node.settings.getOrDefault("masterauth", "").isEmpty(),
                 Optional.of(node.libraries).filter(all -> all.isEmpty() || !denied.contains(OptionalPermission.FUNCTION_LIST)), denied,
-                Usage.NONE, new ClientActivity(0, node.subscriber.filter(node.primaryOrOwnId()::equals).isPresent() ? 1 : 0, 0, 0));
+                Usage.NONE, new ClientActivity(0, node.shardChannels(), 0, 0));
     }
 
     private boolean stateOk(MemoryNode node) {

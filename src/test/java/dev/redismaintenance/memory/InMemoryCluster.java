@@ -132,9 +132,8 @@ public final class InMemoryCluster implements Servers {
     @Override
     public synchronized List<ClientConnection> clients(Endpoint server, ClientFilter filter) throws ServerException {
         MemoryNode node = reach("clients", server);
-        int channels = node.subscriber.filter(node.primaryOrOwnId()::equals).isPresent() ? 1 : 0;
         node.subscriber.orElseThrow(() -> new AssertionError("the clients of " + server + " are listed although it has none"));
-        return List.of(new ClientConnection(1, "10.0.0.1", "", "", "", Duration.ZERO, "P", "ssubscribe", 0, channels));
+        return List.of(new ClientConnection(1, "10.0.0.1", "", "", "", Duration.ZERO, "P", "ssubscribe", 0, node.shardChannels()));
     }
 
     @Override

@@ -244,4 +244,8 @@ final class MemoryNode {
     NodeId primaryOrOwnId() {
         return primary().orElse(id);
     }
+
+    int shardChannels() {
+        return subscriber.filter(primaryOrOwnId()::equals).isPresent() ? 1 : 0;
+    }
 }

@@ -466,4 +466,24 @@ class RepairTest {
                 cache.pods().stream().filter(cache.servers::hasSubscriber).toList());
         assertEquals(1, events(EventReason.SubscribersClosed).size());
     }
+
+    /** The gossip is so slow that a check meets the time in which most nodes take the former primary for an empty one. */
+    @Test
+    void a_failover_that_not_all_nodes_know_yet_gets_no_warning_about_a_lost_replica() {
+        namespace = new SharedNamespace(List.of(CROWDED), Flavour.REDIS_8, new Timing(20, 1, 1, 60, 10));
+        reports = new ProtectionReports(namespace).inEachProcess();
+        namespace.seconds(30);
+
+        namespace.cluster("cache").servers.personFailsOver("cache-4");
+        namespace.within(
+                150,
+                "the cluster is resilient",
+                () -> reports.verdict("cache", "Resilient").startsWith("True"));
+
+        assertEquals(
+                List.of("MajorityOnOneWorker"),
+                events(EventReason.NotResilient).stream()
+                        .map(text -> text.split(":")[0])
+                        .toList());
+    }
 }

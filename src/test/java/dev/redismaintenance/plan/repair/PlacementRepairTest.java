@@ -1,20 +1,15 @@
 package dev.redismaintenance.plan.repair;
 
-import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.redismaintenance.cluster.node.Setting;
 import dev.redismaintenance.cluster.view.ClusterView;
-import dev.redismaintenance.cluster.view.Probe;
-import dev.redismaintenance.cluster.view.ViewBuilder;
 import dev.redismaintenance.memory.InMemoryCluster;
-import dev.redismaintenance.memory.Pods;
 import dev.redismaintenance.memory.Topology;
+import dev.redismaintenance.memory.Views;
 import dev.redismaintenance.operator.simulation.world.SharedNamespace;
-import dev.redismaintenance.server.ConnectionSettings;
-import dev.redismaintenance.server.Endpoint;
 import dev.redismaintenance.tier.Seeds;
 import java.util.List;
 import java.util.Map;
@@ -37,14 +32,7 @@ class PlacementRepairTest {
         InMemoryCluster servers = new InMemoryCluster(topology);
         change.accept(servers);
         servers.tick();
-        List<Probe> probes = new Pods(topology, servers)
-                .all().stream()
-                        .map(pod -> Probe.answered(
-                                pod,
-                                assertDoesNotThrow(() -> servers.report(
-                                        new Endpoint(pod.ip().orElseThrow(), 6379, ConnectionSettings.PLAIN)))))
-                        .toList();
-        return ViewBuilder.build(probes, Map.of());
+        return Views.of(topology, servers);
     }
 
     private static List<String> steps(Topology topology, Consumer<InMemoryCluster> change) {
