@@ -82,6 +82,7 @@ record PlacementScenario(KubernetesClient client, Options options, PlacementCase
         traffic.delete();
         told.errors().forEach(error -> Cli.say("#   %s", error));
         Polling.require(new ServerPlacement(servers.clusters().getFirst()).keys() >= keys, "loaded keys are missing");
+        Cli.say("# the longest fork of a server took %s", Table.text(first.longestFork()));
         List<String> steps = steps();
         steps.forEach(step -> Cli.say("#   %s", step));
         return new PlacementResult(of, took, steps, told);

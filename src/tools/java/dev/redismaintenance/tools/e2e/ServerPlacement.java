@@ -1,8 +1,12 @@
 package dev.redismaintenance.tools.e2e;
 
+import dev.redismaintenance.server.reply.InfoText;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -61,6 +65,16 @@ record ServerPlacement(DirectCluster cluster) {
         return cluster.pods().stream()
                 .filter(pod -> primaryOf(pod).equals(pod.getStatus().getPodIP()))
                 .toList();
+    }
+
+    /** Returns the longest of the servers' last forks. A primary answers nothing while it forks for a full copy. */
+    Duration longestFork() {
+        return cluster.pods().stream()
+                .map(pod -> InfoText.parse(DirectCluster.ask(pod, server -> server.info("stats")))
+                        .requiredNumber("latest_fork_usec"))
+                .map(micros -> Duration.of(micros, ChronoUnit.MICROS))
+                .max(Comparator.naturalOrder())
+                .orElseThrow();
     }
 
     long keys() {
