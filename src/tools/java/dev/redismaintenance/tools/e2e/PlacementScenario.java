@@ -81,8 +81,10 @@ record PlacementScenario(KubernetesClient client, Options options, PlacementCase
         Told told = traffic.stop();
         traffic.delete();
         told.errors().forEach(error -> Cli.say("#   %s", error));
-        Polling.require(new ServerPlacement(servers.clusters().getFirst()).keys() >= keys, "loaded keys are missing");
-        Cli.say("# the longest fork of a server took %s", Table.text(first.longestFork()));
+        // a drain has given the pods other addresses
+        ServerPlacement after = new ServerPlacement(servers.clusters().getFirst());
+        Polling.require(after.keys() >= keys, "loaded keys are missing");
+        Cli.say("# the longest fork of a server took %s", Table.text(after.longestFork()));
         List<String> steps = steps();
         steps.forEach(step -> Cli.say("#   %s", step));
         return new PlacementResult(of, took, steps, told);
