@@ -19,7 +19,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Whether a pod is held or released, and whether its successor is joined, does not depend on the resource that exists for it. */
+/**
+ * Tests that the operator treats a pod the same in an eviction, a drain and a manual maintenance. This covers whether
+ * the pod is held or released, and whether its replacement is joined to the cluster.
+ */
 class AnyRequestTest {
 
     private final SharedNamespace namespace = new SharedNamespace(SharedNamespace.pairs(0, 1, 1, 2, 2, 3));

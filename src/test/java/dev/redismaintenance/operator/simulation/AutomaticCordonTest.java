@@ -24,7 +24,10 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** An automatic maintenance leaves the cordon to others, whatever happens to it. The loops run in memory. */
+/**
+ * Tests that an automatic maintenance never cordons or uncordons its worker, whatever happens to the maintenance. The
+ * operator runs against a simulated cluster.
+ */
 class AutomaticCordonTest {
     private static final String NODE = "n1";
     private static final String[] PODS = {"cache-0", "cache-1", "cache-2", "cache-3", "cache-4", "cache-5"};
@@ -34,7 +37,7 @@ class AutomaticCordonTest {
     private final MaintenanceLoop operator = world.operator();
     private final String before = world.state();
 
-    /** Creates the resource that release 498532b stored. The present version creates the same. */
+    /** Creates the resource that version 498532b stored. The present version creates the same resource. */
     private static void create(World world) {
         NodeMaintenance m = Serialization.unmarshal(
                 AutomaticCordonTest.class.getResourceAsStream("/released/498532b-automatic-resource.yaml"),

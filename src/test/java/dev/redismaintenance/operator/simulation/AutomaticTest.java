@@ -28,7 +28,9 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 
-/** Programs drain Kubernetes Nodes, and nobody creates a NodeMaintenance. The loops run in memory. */
+/**
+ * Tests drains of workers for which nobody creates a NodeMaintenance. The operator runs against a simulated cluster.
+ */
 class AutomaticTest {
     private static final List<String> MACHINES = List.of("worker-0", "worker-1", "worker-2");
     private static final Set<String> ALL = Set.of("cache-0", "cache-1", "cache-2", "cache-3", "cache-4", "cache-5");
@@ -40,7 +42,7 @@ class AutomaticTest {
     private final MaintenanceLoop operator = world.operator();
     private final DrainLoop drains = loop(operator);
     private final Set<String> removed = new HashSet<>();
-    /** The Nodes that this operator has cordoned for a person's maintenance in another namespace. */
+    /** The workers that this operator has cordoned for a manual maintenance in another namespace. */
     private final Set<String> heldForShop = new HashSet<>();
 
     private Set<String> asking = ALL;
@@ -111,7 +113,10 @@ class AutomaticTest {
                 .isPresent();
     }
 
-    /** Drains as {@code kubectl drain} does, with a budget that lets only pods go that serve nothing. */
+    /**
+     * Drains the worker as {@code kubectl drain} does under a PodDisruptionBudget that allows only the eviction of
+     * released pods.
+     */
     private void drain(String machine) {
         world.pods.cordon(machine);
         until("drained " + machine, () -> {
@@ -290,7 +295,7 @@ class AutomaticTest {
 
     @Test
     void a_machine_that_a_person_puts_into_maintenance_in_another_namespace_is_about_to_go_for_this_one_as_well() {
-        // the API server in memory has one namespace, whatever it is called
+        // The in-memory API server has only one namespace, and ignores the namespace's name.
         world.kubernetes.apply("patch", "cache-1", spec -> spec.setMode(Mode.Off));
         heldForShop.add("worker-0");
         until(

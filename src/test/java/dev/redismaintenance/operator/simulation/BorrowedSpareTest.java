@@ -14,7 +14,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A replica that one maintenance has borrowed goes into maintenance itself, and borrows another. The loop runs in memory. */
+/**
+ * Tests a replica that one maintenance has borrowed, and that then goes into maintenance itself and borrows another
+ * node. The operator runs against a simulated cluster.
+ */
 class BorrowedSpareTest {
     static Stream<Arguments> endings() {
         return Stream.of(0, 1)

@@ -24,7 +24,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The maintenance of a drained worker ends in the same way with every propagation policy. The tests act as the garbage collector. */
+/**
+ * Tests that the maintenance of a drained worker ends in the same way with every propagation policy of its deletion.
+ * The tests act as the garbage collector.
+ */
 class CascadingDeletionTest {
     private static final Seeds SEEDS = Seeds.from(20261226L, 60);
 

@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
-/** The metrics count the steps that the loop's listener is told of. */
+/** Tests which steps the reconciliation loop reports to its listener. The metrics count exactly these steps. */
 class CountedStepsTest {
 
     private final List<String> told = new ArrayList<>();

@@ -15,7 +15,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Evictions that the webhook holds meet failures, people and each other. The loops run in memory. */
+/**
+ * Tests held evictions that coincide with failures, with actions of people, and with other evictions. The operator runs
+ * against a simulated cluster.
+ */
 class DisturbedEvictionsTest {
     private static final String NODE = "worker-0";
 
@@ -31,7 +34,7 @@ class DisturbedEvictionsTest {
         return world.pods.find(pod).orElseThrow().leave().drainable();
     }
 
-    /** Repeats the evictions every five seconds, as kubectl does, until each has succeeded once. */
+    /** Repeats the evictions every five seconds, as kubectl does, until each pod has been evicted once. */
     private void evictAll(String... pods) {
         List<String> left = new ArrayList<>(List.of(pods));
         w.until("evicted " + left, () -> {
@@ -41,7 +44,7 @@ class DisturbedEvictionsTest {
         });
     }
 
-    /** Repeats an eviction for longer than a request counts, and returns the last refusal. */
+    /** Repeats an eviction for longer than a single request stays valid, and returns the last refusal. */
     private String refusedForLong(String pod) {
         String refusal = "";
         for (int i = 0; i < (SingleCluster.REQUEST_FOR.toSeconds() + 20) / 5; i++) {
@@ -117,7 +120,8 @@ class DisturbedEvictionsTest {
         evictAll("cache-0", "cache-4");
         world.pods.uncordon(NODE);
         w.untilRestored();
-        // a pod that was evicted alone stays on its new worker, so roles change to leave one primary on each
+        // A pod that was evicted without a drain stays on its new worker. The operator therefore changes roles, so that
+        // each worker has one primary.
         assertEquals(
                 3, w.primaries().stream().map(world.pods::machineOf).distinct().count());
     }

@@ -15,7 +15,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 
-/** The calls that a drain costs the operator pods. */
+/** Tests how many calls the operator pods make during a drain. */
 class DrainCostTest {
 
     private final List<CallCounter> processes = new ArrayList<>();
@@ -114,7 +114,10 @@ class DrainCostTest {
         namespace.within(10, "the label is gone", () -> !namespace.isDrainable("cache-0"));
     }
 
-    /** The drain asks once, and the released pods wait for its next attempt. */
+    /**
+     * Cordons worker-0, requests each eviction once, and waits until the worker is released. The pods stay, because no
+     * second attempt follows.
+     */
     private void holdReleasedPods() {
         namespace.pods.cordon("worker-0");
         namespace.on("worker-0").forEach(pod -> namespace.stop(pod, Disruption.Kind.EVICTION));

@@ -35,7 +35,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The loop of a patch day: drain a worker, wait, uncordon it, and drain the next one at once. */
+/**
+ * Tests a script that patches all workers: it drains a worker, waits, uncordons the worker, and at once drains the next
+ * worker.
+ */
 class DrainLoopTest {
     private static final Seeds SEEDS =
             Seeds.from(20261231L, 100, 20261234L, 20261240L, 20261249L, 20261251L, 20261287L, 20261292L, 20261322L);
@@ -45,7 +48,10 @@ class DrainLoopTest {
     private static final Timing DISKLESS_SYNC = new Timing(0, 1, 6, 15, 20);
 
     private static final Topology SAMPLE = SharedNamespace.pairs(0, 1, 1, 2, 2, 0);
-    /** Each step takes a second here. The shortest time after which the operator gives a wait up is two minutes. */
+    /**
+     * The seconds that a drain may take. Each step takes one simulated second. The operator's shortest timeout is two
+     * minutes, so a drain that runs into a timeout exceeds this limit.
+     */
     private static final int LONGEST_DRAIN = 90;
     /** Three replicas may have to move one after the other, each with a copy of its shard. */
     private static final int LONGEST_DRAIN_OF_ALL_PODS = 180;
@@ -175,7 +181,7 @@ class DrainLoopTest {
     private static final class Loop {
         private final SharedNamespace namespace;
         private final int longestDrain;
-        /** Where each pod ran when no maintenance last wanted it. */
+        /** Maps each pod to the worker on which it ran when it was last outside any maintenance. */
         private final Map<String, String> homes = new HashMap<>();
 
         Loop(SharedNamespace namespace, Volumes volumes, int longestDrain) {
@@ -207,7 +213,7 @@ class DrainLoopTest {
             });
         }
 
-        /** Returns the seconds of the drain. */
+        /** Drains the worker, pauses, and uncordons the worker. Returns how many seconds the drain took. */
         long patch(String worker, int pause) {
             Instant began = namespace.world.clock().instant();
             namespace.pods.cordon(worker);

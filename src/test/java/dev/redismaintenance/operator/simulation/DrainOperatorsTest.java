@@ -50,7 +50,10 @@ import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Drains that more than one operator process sees, at once or in turn. The tests use fabric8's mock of the API server. */
+/**
+ * Tests drains that several operator processes see, at the same time or one after the other. The tests use fabric8's
+ * mock of the API server.
+ */
 class DrainOperatorsTest {
     private static final String NAMESPACE = "drained";
     private static final String NODE = "worker-0";
@@ -180,7 +183,10 @@ class DrainOperatorsTest {
                 NAMESPACE, NamespaceLease.NAME, new LeaseState("backup", Duration.ofHours(1), "", version)));
     }
 
-    /** Returns a client on which the other operator runs between the last list of NodeMaintenances and the decision. */
+    /**
+     * Returns a client that simulates a race. The client runs the other operator after this operator has last listed
+     * the NodeMaintenances, but before this operator decides.
+     */
     private Kubernetes overtakenBy(Executable otherOperator) {
         Kubernetes kubernetes = new Fabric8Kubernetes(client);
         AtomicBoolean lastRead = new AtomicBoolean();
@@ -199,11 +205,14 @@ class DrainOperatorsTest {
         see(kubernetes, List.of(new Machine(node, true, Set.of(), Optional.empty(), Set.of())));
     }
 
-    /** Runs one check of a new operator process that sees these Nodes, and the annotation on both pods. */
+    /**
+     * Starts a new operator process that sees these workers, and lets the process check for drains. Both pods count as
+     * annotated for automatic maintenance.
+     */
     private static void see(Kubernetes kubernetes, List<Machine> machines) throws KubernetesException {
         DrainLoop loop = drainLoop(kubernetes, process(kubernetes));
         loop.see(machines);
-        // the second check finds nothing to do, and gives the Lease up
+        // The second check finds nothing to do, and gives up the Lease.
         for (int check = 0; check < 2; check++) {
             loop.reconcile(NAMESPACE, new DrainLoop.Asking(Set.of("cache-0", "cache-1"), Set.of()), machines);
         }

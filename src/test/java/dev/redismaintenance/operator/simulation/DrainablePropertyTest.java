@@ -23,12 +23,18 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The verdict about a worker of a random cluster with random faults, budgets, volumes and zones is what its drain then meets. */
+/**
+ * Tests that the verdict {@code Drainable} predicts whether the drain of a worker finishes. The clusters have random
+ * faults, budgets, volumes and zones.
+ */
 class DrainablePropertyTest {
-    /** The seeds fail if a broken replica counts as a spare, a released spare stays, or a pod that has left releases its worker. */
+    /**
+     * The listed seeds detect three bugs: a broken replica counts as a spare, a released spare stays, or a pod that has
+     * moved away makes its worker count as released.
+     */
     private static final Seeds SEEDS = Seeds.from(20261231L, 100, 20261474L, 20261441L, 20261255L, 500094L, 222924468L);
 
-    /** An absent replica is awaited for two minutes, and the copies take their time after that. */
+    /** The operator waits two minutes for an absent replica, and then needs time to copy the data. */
     private static final int DRAIN_SECONDS = 420;
 
     @Test
@@ -59,7 +65,10 @@ class DrainablePropertyTest {
             addSurroundings(new Random(new Random(~seed).nextLong()));
         }
 
-        /** These have numbers of their own, so that the seeds which have found a bug keep their clusters and faults. */
+        /**
+         * Adds zones and other surroundings from a separate random generator, so that the seeds that once found a bug
+         * still generate the same clusters and faults.
+         */
         private void addSurroundings(Random other) {
             if (other.nextBoolean()) {
                 IntStream.range(0, workers.size()).forEach(i -> namespace.pods.zone(workers.get(i), "zone-" + i % 3));
@@ -143,7 +152,8 @@ class DrainablePropertyTest {
                     .filter(one -> one.name().equals(worker) && one.drainable() != ConditionStatus.True)
                     .toList();
             List<StoredReport> verdicts = reports.reports("cache");
-            // the verdict cannot know whether a spare of the drained worker starts elsewhere, where it may take a shard
+            // The verdict cannot predict whether a spare of the drained worker starts on another worker, where the
+            // spare may take over a shard.
             boolean movesSpare = namespace.clusters().stream()
                     .flatMap(cluster -> cluster.topology.spares().stream())
                     .anyMatch(namespace.on(worker)::contains);

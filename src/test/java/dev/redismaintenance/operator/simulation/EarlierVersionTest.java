@@ -31,9 +31,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The operator restores settings that an earlier version has changed, although it no longer changes them itself. */
+/**
+ * Tests that the operator restores settings that an earlier version has changed, although the present version no longer
+ * changes these settings.
+ */
 class EarlierVersionTest {
-    /** Version 6dd4899 recorded this of a Valkey 9.1.2 whose slots had moved, and set these values. */
+    /**
+     * The snapshot comes from version 6dd4899, which had moved the slots of a Valkey 9.1.2 server. That version also
+     * set the values that this test sets.
+     */
     @Test
     void log_level_and_clock_of_the_servers_are_put_back() throws IOException {
         World world = new World(Topology.of(3, 1, 0), Flavour.VALKEY_9, Timing.PROMPT);
@@ -51,7 +57,7 @@ class EarlierVersionTest {
         assertEquals(placement, world.cluster.placement());
     }
 
-    /** Returns that snapshot with the ids, names and addresses of this test's nodes. */
+    /** Returns the stored snapshot of version 6dd4899, with the IDs, names and addresses of this test's nodes. */
     private static UnaryOperator<String> ofToday(World world) throws IOException {
         ConfigMap released;
         try (InputStream file = EarlierVersionTest.class.getResourceAsStream("/released/6dd4899-slots-snapshot.yaml")) {
@@ -67,13 +73,16 @@ class EarlierVersionTest {
                     .replace("\"" + was.address().host() + "\"", "\"" + world.cluster.ip(pod) + "\"")
                     .replace("\"" + was.podName() + "\"", "\"now " + pod + "\"");
         }
-        // the slot ranges of that cluster end one slot later
+        // In the real cluster that the snapshot comes from, the slot ranges end one slot later than in the simulation.
         String mapped =
                 text.replace("\"now ", "\"").replace("5461-10922", "5461-10921").replace("10923-16383", "10922-16383");
         return now -> mapped.replaceAll("activation: .*", now.replaceAll("(?s).*\n(activation: [^\n]*).*", "$1"));
     }
 
-    /** Version 498532b had drained worker n1 automatically. Its resources, snapshots, marks and settings are put back as they were. */
+    /**
+     * Version 498532b had begun an automatic maintenance for the drain of worker n1. The test recreates the resources,
+     * snapshots, pod marks and settings of that moment.
+     */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void an_automatic_maintenance_of_498532b_goes_on_and_ends_with_the_cordon(boolean seenBeforeTheUncordon)
@@ -102,7 +111,7 @@ class EarlierVersionTest {
         assertEquals(List.of(), world.kubernetes.snapshotNames());
     }
 
-    /** The operator was replaced between the setting and the reset of the spare. */
+    /** The earlier version had changed the spare's node timeout, and was replaced before it reset the spare. */
     @Test
     void a_spare_has_its_own_node_timeout_before_it_is_reset() {
         World world = withSpare();
@@ -189,7 +198,10 @@ class EarlierVersionTest {
         assertEquals("67108864", world.cluster.setting("cache-1", Setting.REPL_BACKLOG_SIZE));
     }
 
-    /** Version 498532b restores only what a snapshot has recorded, also in a maintenance that it has not begun. */
+    /**
+     * After a rollback, version 498532b restores only the settings that a snapshot has recorded. That also holds for a
+     * maintenance that the present version has begun.
+     */
     @Test
     void a_snapshot_records_whether_the_node_may_be_promoted_but_a_ban_by_a_person_stays() {
         World world = new World(Topology.of(3, 1, 0));
@@ -252,7 +264,7 @@ class EarlierVersionTest {
                 "( +)cluster-allow-replica-migration: \"yes\"\n", "$0$1cluster-node-timeout: \"5000\"\n");
     }
 
-    /** Starts a maintenance whose snapshot has what the earlier version recorded. */
+    /** Starts a maintenance, and rewrites its snapshot to contain what the earlier version would have recorded. */
     private static void enter(World world, String pod, UnaryOperator<String> recorded) {
         MaintenanceLoop then = world.operator();
         world.kubernetes.apply("patch", pod, spec -> spec.setDemoteNode(pod.equals("cache-1") ? false : null));

@@ -14,7 +14,10 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Maintenances end while something else is wrong, or several end at once. The loop runs in memory. */
+/**
+ * Tests maintenances that end while something else is wrong, or that end at the same time. The operator runs against a
+ * simulated cluster.
+ */
 class EndingsTest {
     private static World troubled(Topology topology) {
         World world = new World(topology);

@@ -20,7 +20,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Evictions start the maintenance. The loops and the webhook's policy run in memory. */
+/**
+ * Tests that an eviction request starts a maintenance. The operator and its webhook run against a simulated cluster.
+ */
 class EvictionRequestsTest {
     private static final List<String> MACHINES = List.of("worker-0", "worker-1", "worker-2");
 

@@ -11,7 +11,10 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Which pods stay when no operator pod answers the webhook's call. The loops run in memory. */
+/**
+ * Tests which pods are kept from stopping when no operator pod answers the webhook call. The operator runs against a
+ * simulated cluster.
+ */
 class FailClosedTest {
     private static final Set<Workload> CACHE = Set.of(new Workload(InMemoryKubernetes.NAMESPACE, "cache", true));
 

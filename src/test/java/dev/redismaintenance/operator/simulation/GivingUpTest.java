@@ -21,13 +21,15 @@ import org.junit.jupiter.api.Test;
 /** With {@code giveUpWhenRefused}, a refused maintenance does not begin later. The loop runs in memory. */
 class GivingUpTest {
     private static final String GIVEN_UP = "False " + Reason.GivenUp;
-    /** cache-0 and cache-4 are on one machine: a primary, and the replica of cache-1. */
+    /** cache-0 and cache-4 share a worker. cache-0 is a primary, and cache-4 is the replica of cache-1. */
     private final World world = new World(Topology.of(3, 1, 0).onMachine(MachineScene.NODE, "cache-4"));
 
     private final String before = world.state();
     private final MaintenanceLoop operator = world.operator();
 
-    /** kubectl-rladmin shows only the cause. */
+    /**
+     * kubectl-rladmin shows only the cause of a refusal, so the script must know the text before and after the cause.
+     */
     @Test
     void the_command_line_knows_the_words_around_the_cause() throws IOException {
         refuse("patch", true);
@@ -174,7 +176,7 @@ class GivingUpTest {
         spec.setReason("again");
     }
 
-    /** Starts a maintenance whose pod is deleted. */
+    /** Starts a maintenance that the operator refuses, because the pod of the maintenance has been deleted. */
     private void refuse(String name, boolean givesUp) {
         world.pods.delete("cache-5");
         world.pass();

@@ -29,7 +29,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Updates and evictions from public reports: what is held, and how the hold ends. The loops run in memory. */
+/**
+ * Tests rolling updates and evictions that users have described in public reports: which pods the webhook holds, and
+ * how each hold ends. The operator runs against a simulated cluster.
+ */
 class HoldsTest {
     private static final Topology PRIMARIES_FIRST = SharedNamespace.pairs(0, 1, 1, 2, 2, 0);
     private static final Template WITH_SIDECAR = new Template("v1", true, Optional.empty(), false);
@@ -53,7 +56,7 @@ class HoldsTest {
         return workloads.add(cache, WITH_SIDECAR);
     }
 
-    /** The update then meets each primary before its replica. */
+    /** Swaps the roles in each shard, so that a rolling update reaches each primary before its replica. */
     private static Topology primariesLast(Topology topology) {
         List<List<String>> shards = topology.shards().stream()
                 .map(shard -> List.of(shard.get(1), shard.get(0)))
@@ -77,7 +80,10 @@ class HoldsTest {
         cache.topology.pods().forEach(pod -> cache.servers.memory(pod, 64 << 20, 65 << 20));
     }
 
-    /** The drain of cache-3 stalls because of another shard, and a budget keeps the released pod in its place. */
+    /**
+     * Drains the worker of cache-3 until that pod is released. The drain stalls because of another shard, and a
+     * PodDisruptionBudget prevents the eviction of the released pod.
+     */
     private void releaseReplicaOfStalledDrain() {
         sample(SharedNamespace.pairs(0, 3, 1, 4, 2, 4));
         cache.servers.trouble("cache-1", ServerException.Kind.Refused, "ERR max number of clients reached");

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class IndependentClustersTest {
     private static final Topology SAMPLE = SharedNamespace.pairs(0, 2, 1, 0, 2, 1);
 
-    /** The ways in which the cluster {@code queue} cannot give up worker-0. */
+    /** The problems that keep the cluster {@code queue} from releasing worker-0. */
     enum Trouble {
         ONLY_COPY,
         UNREACHABLE,

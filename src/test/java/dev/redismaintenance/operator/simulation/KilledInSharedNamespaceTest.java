@@ -13,13 +13,17 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Two workers with pods of two clusters are drained at once, and the operator is killed after one of its calls. The workers have a shard
- * of the second cluster in common. The pods have local volumes, so each run has to end with the roles from before.
+ * Kills the operator after one of its calls, while two workers with pods of two clusters are drained at once. Both
+ * workers have a copy of the same shard of the second cluster. The pods have local volumes, so each run must end with
+ * the original roles.
  */
 class KilledInSharedNamespaceTest {
     private static final int LONGEST_RUN = 600;
 
-    /** These calls change nothing that the next operator reads, so kills after a sample of them are enough. */
+    /**
+     * These calls change nothing that the next operator process reads, so the test kills the operator after only a
+     * sample of them.
+     */
     private static final Set<String> SAMPLED = Set.of(
             "report",
             "denied",

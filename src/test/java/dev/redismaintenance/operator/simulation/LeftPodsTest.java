@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A drain has moved the pods of worker-0 away, and the worker stays cordoned. */
+/** Tests what happens after a drain has moved the pods of worker-0 to other workers, while worker-0 stays cordoned. */
 class LeftPodsTest {
     private final SharedNamespace namespace = new SharedNamespace(SharedNamespace.pairs(0, 1, 1, 2, 2, 0));
     private final Activities activities = new Activities(namespace);

@@ -17,7 +17,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Which stops of protected pods are reported. The servers run in memory, and the test tells what the pod cache would. */
+/**
+ * Tests for which stops of protected pods the operator reports a missed handover. The servers are simulated, and the
+ * test reports the changes of pods in place of the informer.
+ */
 class MissedHandoversTest {
     private final SharedNamespace namespace = new SharedNamespace(Topology.of(3, 1, 1));
     private final WatchedCluster cache = namespace.cluster("cache");
@@ -34,7 +37,7 @@ class MissedHandoversTest {
         namespace.seconds(5);
     }
 
-    /** Reports the changes of the pod in each of so many seconds. */
+    /** Runs the event, and then reports each change of the pod for the given seconds. */
     private void watch(String name, Runnable event, int seconds) {
         Optional<PodFacts> before = namespace.pods.find(name);
         event.run();

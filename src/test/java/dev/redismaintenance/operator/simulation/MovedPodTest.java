@@ -32,7 +32,10 @@ class MovedPodTest {
     private World world;
     private MaintenanceLoop operator;
 
-    /** Puts a primary without a replica and a replica of another shard on the worker. Two voters remain, and both are needed. */
+    /**
+     * Puts a primary without a replica on the worker, together with a replica of another shard. Only two voting
+     * primaries remain during the maintenance, and the majority needs both.
+     */
     private void startWithLonePrimary() {
         start(Topology.of(List.of(0, 1, 1), 0)
                 .onMachine(NODE, "cache-0", "cache-3")
@@ -56,14 +59,17 @@ class MovedPodTest {
         operator = world.operator();
     }
 
-    /** Creates the maintenance of one pod as its owner would. Two operator pods can do so for two owners at the same time. */
+    /**
+     * Creates the maintenance of one pod as a child of a worker's maintenance. Two operator pods can do this at the
+     * same time for two different workers.
+     */
     private void createChild(String owner, String pod) {
         NodeMaintenance resource = world.kubernetes.get(owner).orElseThrow();
         world.kubernetes.createMaintenance(
                 Children.make(resource, pod, false, world.kubernetes.maintenances(NAMESPACE)));
     }
 
-    /** Reconciles only these resources for a minute, so that all others stay where they are. */
+    /** Reconciles only these resources for a minute, so that all other maintenances make no progress. */
     private void reconcileOnly(String... names) throws KubernetesException {
         for (int second = 0; second < 60; second++) {
             world.reconcile(operator, names);
@@ -209,7 +215,7 @@ class MovedPodTest {
 
     @Test
     void a_replica_on_the_new_worker_is_not_avoided_in_a_handover() {
-        // of the two replicas of cache-0, the one in another zone is preferred
+        // cache-0 has two replicas, and the operator prefers the replica in another zone.
         start(Topology.of(List.of(2, 1, 1), 0)
                 .onMachine(NODE, "cache-5")
                 .onMachine("worker-9", "cache-0")

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A drain has moved the primary cache-0 from worker-0 to another worker, which it now has to leave too. */
+/** Tests a drain of the second worker of cache-0. An earlier drain has moved that primary there from worker-0. */
 class OneSnapshotTest {
 
     private final SharedNamespace namespace = new SharedNamespace(SharedNamespace.pairs(0, 1, 1, 2, 2, 0));
@@ -145,7 +145,8 @@ class OneSnapshotTest {
         ClusterView view = new ClusterOverview(namespace.kubernetes, cache.servers, Runnable::run)
                 .look(InMemoryKubernetes.NAMESPACE, pod -> true)
                 .view();
-        // that version recorded the pod as the replica that it was on the visited worker, without an annotation
+        // Version 0.2.0 took a second snapshot, without an annotation. That snapshot recorded the pod as a replica,
+        // which was its role on the second worker.
         Placement second =
                 Placement.of(view, was.node(), "cache-0", was.activation(), was.takenBy(), was.takenAt(), "");
         namespace.kubernetes.put(

@@ -47,7 +47,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The operator's own evictions meet drains, budgets, and Kubernetes Nodes that are yet to come. The loop runs in memory. */
+/**
+ * Tests the operator's own evictions together with drains, PodDisruptionBudgets, and workers that an autoscaler has yet
+ * to add. The operator runs against a simulated cluster.
+ */
 class OwnEvictionsTest {
     private static final String NAME = "patch";
     private static final String[] ALL = {"cache-0", "cache-1", "cache-2", "cache-3", "cache-4", "cache-5"};
@@ -67,7 +70,7 @@ class OwnEvictionsTest {
         restart();
     }
 
-    /** Starts with the whole cluster on the only Kubernetes Node. */
+    /** Starts with the whole cluster on the only worker. */
     private void startTogether() {
         start(Topology.of(3, 1, 0).onMachine(NODE, ALL));
     }
@@ -132,7 +135,7 @@ class OwnEvictionsTest {
         world.kubernetes.createMaintenance(m);
     }
 
-    /** Returns the seconds that it took. */
+    /** Runs until the state is reached, and returns how many simulated seconds that took. */
     private long until(String what, BooleanSupplier reached) {
         Instant start = world.clock().instant();
         world.until(operator, what, reached);

@@ -194,7 +194,7 @@ class OwnersChangesTest {
         namespace.seconds(10);
         uncordon("worker-0");
 
-        // that shard may have failed over, to keep the primaries on different workers
+        // The shard of cache-1 may have failed over, to keep the primaries on different workers.
         String primary = cache.ownsSlots("cache-1") ? "cache-1" : "cache-4";
         assertEquals(Optional.of(primary), cache.servers.primaryOf(pod));
         assertListed("and is replica of " + primary);
@@ -468,7 +468,7 @@ class OwnersChangesTest {
         untilLoanIsRecorded();
         namespace.operators.get(0).freeze(true);
         owner.replicate("cache-6", "cache-1");
-        // the other shard must not have a replica to spare
+        // The shard of cache-1 must not have a second replica, because the operator could borrow that replica.
         owner.delNode("cache-5");
         namespace.seconds(10);
         namespace.operators.get(0).freeze(false);
@@ -582,7 +582,7 @@ class OwnersChangesTest {
         namespace.start(owner.addNode("cache-0").then(Activity.once(() -> owner.replicate("cache-0", "cache-3"))));
         namespace.seconds(30);
 
-        // all other pods get new addresses first, so the old files lead to none of them
+        // The update gives all other pods new addresses first, so the old nodes.conf of cache-0 has no valid address.
         namespace.pods.scheduler().fitsOnly("cache-0", "worker-0");
         namespace.start(new Activities(namespace).update(cache));
         namespace.finish(300);

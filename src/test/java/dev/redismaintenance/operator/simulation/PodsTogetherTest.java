@@ -16,12 +16,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The pods of a worker are prepared together and return together. Only their failovers follow each other. */
+/**
+ * Tests that the operator prepares all pods of a worker in parallel, and restores them in parallel. Only the failovers
+ * run one after the other.
+ */
 class PodsTogetherTest {
     private static final String WORKER = "worker-0";
     private static final int FAILOVERS = 5;
 
-    /** A failover is requested in one turn and confirmed in the next. All other steps share a fixed number of turns. */
+    /**
+     * The most reconciliation rounds that the operator may need. Each failover is requested in one round and confirmed
+     * in the next round. All other steps together get a fixed number of rounds.
+     */
     private static final int TURNS = 2 * FAILOVERS + 12;
 
     /** Returns 15 shards on three workers. Each worker has five primaries and five replicas. */
@@ -30,7 +36,7 @@ class PodsTogetherTest {
                 IntStream.range(0, 30).map(i -> (i / 2 + i % 2) % 3).toArray()));
     }
 
-    /** Returns the name of the worker's maintenance. No pod is evicted. */
+    /** Starts an automatic or a manual maintenance of the worker, and returns its name. No pod is evicted. */
     private static String begin(SharedNamespace namespace, boolean automatic) {
         if (automatic) {
             namespace.start(new Activities(namespace).drainAgainstBudget(WORKER));

@@ -19,7 +19,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The primary of the shard fails while its other node is in maintenance. A turn takes a second. */
+/**
+ * Tests a shard whose primary fails while the shard's other node is in maintenance. Each turn of the simulation is one
+ * second.
+ */
 class PromotedNodeTest {
     private static final String WAITING = "False " + Reason.WaitingForFailedNode;
 

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What a ProtectedCluster says, and when. The monitor and the servers run in memory. */
+/** Tests what a ProtectedCluster reports, and when. The monitor runs against simulated servers. */
 class ProtectedClustersTest {
     private static final Topology SAMPLE = SharedNamespace.pairs(0, 1, 1, 2, 2, 0);
     private static final String PROTECTED = "Protected";

@@ -28,7 +28,10 @@ import java.util.Set;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
-/** The requests of automatic maintenance while no cluster has opted in. The test uses fabric8's mock of the API server. */
+/**
+ * Tests which API requests the operator sends for automatic maintenance while no cluster has opted in. The test uses
+ * fabric8's mock of the API server.
+ */
 class QuietDrainsTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 

@@ -159,7 +159,10 @@ class RefusedWritesTest {
         assertEquals(List.of("earlier"), world.kubernetes.snapshotNames());
     }
 
-    /** The dry run of the write passes here, as it does when a policy comes into force after it. */
+    /**
+     * In this test, the dry run of the write succeeds and only the real write is refused. That happens when a policy
+     * comes into force between the two requests.
+     */
     @ParameterizedTest
     @ValueSource(
             strings = {

@@ -17,7 +17,10 @@ import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A node in maintenance restarts without the operator's user, and refuses the login. The status must not report it as closed. */
+/**
+ * Tests a node in maintenance that restarts without the operator's ACL user, and then refuses the login. The status
+ * must not report that node as {@code Closed}.
+ */
 class RefusingServerTest {
     private static final String REFUSED =
             "refuses the login of user maintenance: wrong password, no such user, or the user is off";

@@ -23,7 +23,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What lets a pod go, and what ends its release. The loops run in memory; cache-0 is the primary of cache-3. */
+/**
+ * Tests when the operator releases a pod, and when it withdraws the release. The operator runs against a simulated
+ * cluster, in which cache-0 is the primary of cache-3.
+ */
 class ReleaseTest {
 
     private static final Disruption.Kind EVICTION = Disruption.Kind.EVICTION;
@@ -39,7 +42,7 @@ class ReleaseTest {
                 : activities.evict(List.of(pod), Activities.RETRY);
     }
 
-    /** The pod stays for most of the disturbance, and leaves after it. */
+    /** Checks that the pod is held for most of the disturbance, and is evicted afterwards. */
     private void assertHeldDuring(Activity disturbance, String pod, boolean drain) {
         namespace.start(disturbance);
         namespace.start(evict(pod, drain));
@@ -49,7 +52,7 @@ class ReleaseTest {
         assertTrue(namespace.wasEvicted(pod));
     }
 
-    /** A budget keeps the released pod in its place. */
+    /** Drains the pod's worker until the pod is released. A PodDisruptionBudget prevents the eviction itself. */
     private void release(String pod) {
         Activity drain = activities.drainAgainstBudget(namespace.pods.machineOf(pod));
         namespace.start(drain);
@@ -163,7 +166,7 @@ class ReleaseTest {
         namespace.operators.get(0).freeze(true);
         cache.fail("cache-0");
 
-        // the two operator pods get the calls in turn
+        // The test asks twice, because the two operator pods receive the calls in turn.
         for (int call = 0; call < 2; call++) {
             assertFalse(namespace.stop("cache-3", EVICTION));
         }

@@ -22,7 +22,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** The automatic maintenance of worker n1 that version 498532b stored in a real cluster, on servers in memory with the same layout. */
+/**
+ * Recreates the automatic maintenance of worker n1 that version 498532b stored in a real cluster. The simulated cluster
+ * has the same layout as that real cluster.
+ */
 final class ReleasedDrain {
     static final String NODE = "n1";
 

@@ -24,7 +24,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** What a released version stored in a real cluster, with the node ids and addresses of servers in memory that have the same layout. */
+/**
+ * Loads the objects that an earlier version of the operator stored in a real cluster. This class replaces their node
+ * IDs and addresses with those of a simulated cluster that has the same layout.
+ */
 final class ReleasedFiles {
     private final World world;
     private final String prefix;
@@ -54,7 +57,10 @@ final class ReleasedFiles {
         return items("resources.yaml", NodeMaintenance.class);
     }
 
-    /** Moves the pod to the worker if it is elsewhere, and gives it the mark that its metadata has. */
+    /**
+     * Moves the pod to the given worker if the pod is elsewhere, and restores the maintenance mark from the pod's
+     * stored metadata.
+     */
     void putBackPod(JsonNode stored, String worker) {
         ObjectMeta metadata = Serialization.unmarshal(stored.toString(), ObjectMeta.class);
         String pod = metadata.getName();
@@ -108,7 +114,7 @@ final class ReleasedFiles {
         for (Map.Entry<String, String> entry : renamed.entrySet()) {
             text = text.replace(entry.getKey(), entry.getValue());
         }
-        // the slot ranges of that cluster end one slot later
+        // In the real cluster that the files come from, the slot ranges end one slot later than in the simulation.
         return text.replace("5461-10922", "5461-10921").replace("10923-16383", "10922-16383");
     }
 }

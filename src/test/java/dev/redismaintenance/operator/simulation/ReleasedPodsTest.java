@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Which pods the webhook lets go without a handover. The loops run in memory. */
+/** Tests which pods the webhook allows to stop without a handover. The operator runs against a simulated cluster. */
 class ReleasedPodsTest {
     private static final String NODE = "worker-0";
     private static final String OTHER = "cache-6";

@@ -24,7 +24,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Maintenances that the webhook of a released version began in a real cluster go on and end, on servers in memory with the same layout. */
+/**
+ * Tests that the operator continues and ends maintenances that the webhook of an earlier version began in a real
+ * cluster. The simulated cluster has the same layout as that real cluster.
+ */
 class ReleasedWebhookTest {
     private static final String WORKER = "n1";
 
@@ -38,7 +41,7 @@ class ReleasedWebhookTest {
         world.pods.cordon(WORKER);
         failOver(world, "cache-5");
         putBack(files);
-        // The files have no settings. This is the only one that a handover changes.
+        // The stored files contain no server settings. A handover changes only this one setting.
         world.pods.closed().forEach(pod -> world.cluster.personSets(pod, Setting.ALLOW_REPLICA_MIGRATION, "no"));
         if (seenBeforeTheUncordon) {
             k.seconds(30);
@@ -222,7 +225,7 @@ class ReleasedWebhookTest {
     private static List<String> conditions(NodeMaintenance resource) {
         return resource.getStatus().getConditions().stream()
                 .map(Condition::getType)
-                // this risk ends when a pod has left its worker
+                // ReducedRedundancy is ignored, because that condition ends when a pod has moved off its worker.
                 .filter(type -> !type.equals(ConditionType.ReducedRedundancy.name()))
                 .toList();
     }

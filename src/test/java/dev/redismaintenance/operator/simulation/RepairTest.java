@@ -34,9 +34,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The repair of a placement by whole operator processes. */
+/** Tests the repair of a placement with whole operator processes. */
 class RepairTest {
-    /** The first two shards have both copies on one worker each. */
+    /** In each of the first two shards, the primary and its replica share a worker. */
     private static final Topology SWAPPED = SharedNamespace.pairs(0, 0, 1, 1, 2, 3);
 
     private static final Topology CROWDED = SharedNamespace.pairs(0, 1, 0, 2, 1, 2);
@@ -319,7 +319,10 @@ class RepairTest {
         assertEquals(4, commands().size());
     }
 
-    /** Each life ends just after a write, or just before the command that follows it. */
+    /**
+     * Each run kills the operator just after one write, which is either a stored record of the repair or a command to a
+     * server.
+     */
     @Test
     void an_operator_that_is_killed_around_any_write_of_a_swap_leaves_no_shard_without_a_replica() {
         CallCounter undisturbed = new CallCounter(0);
@@ -467,7 +470,10 @@ class RepairTest {
         assertEquals(1, events(EventReason.SubscribersClosed).size());
     }
 
-    /** The gossip is so slow that a check meets the time in which most nodes take the former primary for an empty one. */
+    /**
+     * The gossip is very slow here. The operator therefore checks the cluster while most nodes still see the former
+     * primary as an empty primary.
+     */
     @Test
     void a_failover_that_not_all_nodes_know_yet_gets_no_warning_about_a_lost_replica() {
         namespace = new SharedNamespace(List.of(CROWDED), Flavour.REDIS_8, new Timing(20, 1, 1, 60, 10));

@@ -25,13 +25,16 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A backup is taken while the pods of worker-0 are in maintenance, and is restored when that has long ended. */
+/**
+ * Tests the restore of a Kubernetes backup that was taken while the pods of worker-0 were in maintenance. The
+ * maintenance has long ended when the backup is restored.
+ */
 class RestoredBackupTest {
     private final SharedNamespace namespace = new SharedNamespace(SharedNamespace.pairs(0, 1, 1, 2, 2, 0));
     private final Activities activities = new Activities(namespace);
     private final WatchedCluster cache = namespace.cluster("cache");
 
-    /** How much comes back. Each includes those before it. */
+    /** What the backup restores. Each value includes the values before it. */
     enum Contents {
         PODS_RESOURCES,
         ALL_RESOURCES,

@@ -45,7 +45,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Pods return to other workers, and the cluster can still lose any one worker, or a lasting warning says that it cannot. */
+/**
+ * Tests pods that restart on other workers. Afterwards, either the cluster still survives the loss of any one worker,
+ * or a lasting warning says that it does not.
+ */
 class ReturnedElsewhereTest {
     /** Each worker has a primary and a replica of another shard. */
     private static final Topology THREE_WORKERS = Topology.of(3, 1, 0)
@@ -76,7 +79,7 @@ class ReturnedElsewhereTest {
         enter(world, operator);
     }
 
-    /** Drains the pod. The scheduler chooses this worker for it, now and at every later eviction. */
+    /** Evicts the pod. The scheduler puts the pod on this worker, now and after every later eviction. */
     private void drainTo(String pod, String worker) {
         world.pods.scheduler().fitsOnly(pod, worker);
         world.pods.scheduler().evict(pod);

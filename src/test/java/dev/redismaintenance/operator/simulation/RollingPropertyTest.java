@@ -27,14 +27,14 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Every machine of a random cluster goes into maintenance, one after another. Between them pods stay, are drained, or are restarted, and a
- * simple scheduler places recreated pods. At every moment a majority of the voters, and a copy of each shard, is outside the
- * machines that are released.
+ * Puts every worker of a random cluster into maintenance, one after another. During each maintenance, the worker's pods
+ * stay, are drained, or are restarted, and a simple scheduler places recreated pods. At every moment, a majority of the
+ * voting primaries and a copy of each shard must be outside the released workers.
  */
 class RollingPropertyTest {
     private static final Seeds SEEDS = Seeds.from(20261223L, 120, 20261307L, 338607759L);
     private static final int TURNS = 1500;
-    /** With more pods, there are too many orders to try them all. */
+    /** The most pods for which the test searches all orders of steps. A larger cluster has too many orders. */
     private static final int SMALL = 7;
 
     private final AtomicInteger released = new AtomicInteger();
@@ -92,7 +92,9 @@ class RollingPropertyTest {
                     .toList();
         }
 
-        /** This check asks the servers themselves. */
+        /**
+         * Checks that each shard has a copy outside the released pods. The check reads the true state of the servers.
+         */
         private void copies() {
             List<String> gone = ReleasedPods.pods(world);
             for (String pod : gone.isEmpty() ? List.<String>of() : world.topology.pods()) {
@@ -120,7 +122,7 @@ class RollingPropertyTest {
                 List<String> there = on(machine);
                 EvictPods evict = oneIn(3) ? EvictPods.Always : EvictPods.WhenNeeded;
                 if (cordoned) {
-                    // the person who cordoned all machines uncordons one that is done
+                    // The person who cordoned all workers uncordons all of them except the next worker to be serviced.
                     machines.stream().filter(m -> !m.equals(machine)).forEach(world.pods::uncordon);
                 }
                 world.kubernetes.apply("patch", null, spec -> {
@@ -150,7 +152,8 @@ class RollingPropertyTest {
                                     + world.message("patch") + "\n" + topology + "\n" + world.cluster.placement());
                 }
                 if (cordoned) {
-                    // the person uncordons it; otherwise pods whose volume is there could not return
+                    // The person uncordons the worker, because pods whose volume is on that worker could not return
+                    // otherwise.
                     world.pods.uncordon(machine);
                 }
                 world.kubernetes.delete("patch");
@@ -188,7 +191,7 @@ class RollingPropertyTest {
             return new Topology(shards, spares, world.topology.machines(), world.topology.zones());
         }
 
-        /** Reboots or drains a released machine, as a person would. */
+        /** Reboots or drains a released worker, as a person would. */
         private void serviced(String machine) {
             int how = random.nextInt(3);
             for (String pod : on(machine)) {

@@ -21,11 +21,14 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Kubernetes Nodes in any layout go into maintenance, and pods move. The loop runs in memory. */
+/**
+ * Tests maintenances of workers with different layouts of pods, during which pods move to other workers. The operator
+ * runs against a simulated cluster.
+ */
 class RollingTest {
     private static final String[] ALL = {"cache-0", "cache-1", "cache-2", "cache-3", "cache-4", "cache-5"};
 
-    /** Three shards with one replica each run on one machine. Two other machines are empty. */
+    /** Returns three shards with one replica each, which all run on one worker. Two other workers are empty. */
     private static World together() {
         World world = new World(Topology.of(3, 1, 0).onMachine(NODE, ALL));
         world.pods.scheduler().add("worker-1");
@@ -194,7 +197,7 @@ class RollingTest {
                                 : FaultyKubernetes.Fault.NONE));
         enter(world, operator);
         assertTrue(world.cluster.slots("cache-0").isEmpty());
-        // the drain
+        // This eviction simulates the drain.
         world.pods.scheduler().evict("cache-0");
         turns(world, operator, 10);
         leave(world, operator);

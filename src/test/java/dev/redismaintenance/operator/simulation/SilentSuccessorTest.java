@@ -11,7 +11,10 @@ import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A replica without a volume is down when its maintenance begins. Its pod is recreated, and runs before its empty server answers. */
+/**
+ * Tests a replica without a volume that is down when its maintenance begins. Its pod is recreated, and the new pod is
+ * running before its empty server answers.
+ */
 class SilentSuccessorTest {
     private static final String REPLICA = "cache-5";
 

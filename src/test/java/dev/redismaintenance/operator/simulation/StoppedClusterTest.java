@@ -15,7 +15,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** No server of the cluster cache can be read, and the healthy cluster queue shares its namespace. The loops run in memory. */
+/**
+ * Tests a namespace with two clusters. The operator can read no server of the cluster {@code cache}, and the cluster
+ * {@code queue} is healthy. Both clusters are simulated.
+ */
 class StoppedClusterTest {
     private static final Topology PAIRS = SharedNamespace.pairs(0, 3, 1, 4, 2, 4);
 

@@ -23,7 +23,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Users, modules and limits are compared before a node takes over, on the way in and on the way back. */
+/**
+ * Tests that the operator compares users, modules and limits before a node takes over, both at the start and at the end
+ * of a maintenance.
+ */
 class TakeoverTest {
     private static final String NAME = "patch";
 

@@ -15,7 +15,10 @@ import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The StatefulSet controller pauses for minutes after refusals, and only a change of a pod wakes it. */
+/**
+ * Tests that the operator wakes the StatefulSet controller during a held update. The controller pauses for minutes
+ * after refusals, and only a change of a pod wakes it.
+ */
 class UpdateRemindersTest {
     private static final String POD = "cache-0";
 

@@ -25,7 +25,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a ProtectedCluster says about budgets and about the failures that the cluster survives. */
+/**
+ * Tests what a ProtectedCluster reports about PodDisruptionBudgets, and about the failures that the cluster survives.
+ */
 class VerdictsTest {
     private static final Topology SAMPLE = SharedNamespace.pairs(0, 1, 1, 2, 2, 0);
     private static final String DRAINABLE = "Drainable";

@@ -31,10 +31,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 class WaitingBeforeCopyingTest {
     private static final Topology SAMPLE = SharedNamespace.pairs(0, 1, 1, 2, 2, 0);
 
-    /** Each pod has a worker of its own, so a second worker can go without the majority. */
+    /** Each pod has its own worker, so a second worker can be drained without losing the majority. */
     private static final Topology APART = Topology.of(3, 1, 0);
 
-    /** Longer than a primary waits for a broken replica. */
+    /** These seconds exceed the time for which the operator waits for a broken replica. */
     private static final int LONG = 200;
 
     private SharedNamespace namespace;
@@ -70,7 +70,7 @@ class WaitingBeforeCopyingTest {
         return namespace.takeRefusals().getOrDefault(pod, "not held");
     }
 
-    /** Returns the message of the first verdict, which must be this one. */
+    /** Checks that the first verdict {@code Drainable} is the expected verdict, and returns its message. */
     private String verdict(String expected) {
         ProtectionReports reports = new ProtectionReports(namespace).monitor(true);
         namespace.within(20, "the verdict", () -> !reports.names().isEmpty());
@@ -232,7 +232,8 @@ class WaitingBeforeCopyingTest {
         List.of("cache-0", "cache-6").forEach(namespace.pods::withoutVolume);
         namespace.delete("cache-6");
         namespace.seconds(30);
-        // cache-0 hands over and gets a new ID, so the others no longer know the shard of the lost replica
+        // cache-0 hands over and restarts with a new ID. The other nodes then no longer know to which shard the lost
+        // replica cache-6 belonged.
         namespace.start(activities.reboot("worker-0", 10));
         namespace.seconds(90);
         cache.servers.failSave("cache-0");

@@ -19,11 +19,14 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Workers are drained at the same time unless they have a shard in common, and only a real request takes a turn. */
+/**
+ * Tests that workers are drained in parallel unless they have a shard in common. Only a real eviction request makes
+ * another worker wait.
+ */
 class WorkersTogetherTest {
     private static final Topology SAMPLE = SharedNamespace.pairs(0, 2, 1, 0, 2, 1);
 
-    /** Of worker-0 and worker-1, each has a copy of the first shard, and they have no other shard in common. */
+    /** worker-0 and worker-1 each have a copy of the first shard, and have no other shard in common. */
     private static final Topology COMMON_SHARD = SharedNamespace.pairs(0, 1, 2, 3, 3, 2);
 
     @Test
@@ -77,7 +80,10 @@ class WorkersTogetherTest {
         finishWithoutMigration(namespace);
     }
 
-    /** Each worker has the primary of the common shard in one cluster, and asks for that pod first. */
+    /**
+     * In both clusters, the two workers have a shard in common. Each worker has the primary of that shard in one
+     * cluster, and its drain evicts that primary first.
+     */
     @Test
     void two_drains_finish_when_each_came_first_in_one_of_two_clusters() {
         SharedNamespace namespace = new SharedNamespace(COMMON_SHARD, SharedNamespace.pairs(1, 0, 2, 3, 3, 2));

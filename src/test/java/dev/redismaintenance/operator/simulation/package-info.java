@@ -1,2 +1,4 @@
-/** The whole loop against a cluster and a Kubernetes API in memory. These tests need no server. */
+/**
+ * These tests run the whole operator against a simulated cluster and an in-memory Kubernetes API. They need no server.
+ */
 package dev.redismaintenance.operator.simulation;

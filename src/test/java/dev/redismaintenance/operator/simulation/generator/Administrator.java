@@ -17,9 +17,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The person who is called when nothing moves any more, and who checks {@link Rule#HOLD_NAMES_WAY_OUT}. */
+/**
+ * Simulates the administrator who steps in when a case makes no more progress. The administrator follows the advice in
+ * the operator's messages, and thereby checks {@link Rule#HOLD_NAMES_WAY_OUT}.
+ */
 final class Administrator implements Oracle {
-    /** The first answers only say that a maintenance starts. */
+    /**
+     * The seconds within which a refusal must name the empty replica. The webhook's first refusals only say that a
+     * maintenance starts.
+     */
     private static final int NAMED_WITHIN = 30;
 
     private static final String NEW_PASSWORD = "ACL SETUSER default";
@@ -39,7 +45,10 @@ final class Administrator implements Oracle {
         this.refusals = refusals;
     }
 
-    /** A primary whose only replica runs empty outside the cluster must not be held without a word about that pod. */
+    /**
+     * Checks the refusals for a primary whose replicas have all restarted empty and run outside the cluster. The
+     * refusal must tell the user how to join such a replica to the cluster.
+     */
     @Override
     public void afterSecond() {
         List<Refusals.Held> all = refusals.held();
@@ -72,7 +81,10 @@ final class Administrator implements Oracle {
         }
     }
 
-    /** Does the first thing that a refusal names, or else removes an obstacle that the operator does not answer for. */
+    /**
+     * Follows the first advice in a refusal of the webhook or in a status. Without any advice, the administrator
+     * removes the PodDisruptionBudgets, or else repairs the crashing servers, or else cancels all requests.
+     */
     void act() {
         List<Refusals.Held> held = refusals.held();
         Optional<String> done =
@@ -122,7 +134,7 @@ final class Administrator implements Oracle {
             return Optional.of("maxmemory is raised");
         }
         if (message.contains("VolumeBound") && message.toLowerCase(Locale.ROOT).contains("add a replica")) {
-            // the simulated person has no further pod to add
+            // The simulated administrator has no further pod to add as a replica, and therefore cancels the requests.
             return Optional.of(cancel());
         }
         if (cluster.volumes == Volumes.LOCAL
@@ -137,7 +149,10 @@ final class Administrator implements Oracle {
         return forceFailover().or(this::skipRestore).or(this::acceptPassword).or(this::giveUpSlots);
     }
 
-    /** Follows that advice only for a pod whose files were lost without the operator's release. */
+    /**
+     * Follows the advice to give up the keys of a lost node. The administrator does this only if the pod has lost its
+     * files although the operator had not released the pod.
+     */
     private Optional<String> giveUpSlots() {
         for (NodeMaintenance m : run.maintenances()) {
             Optional<TrueCluster> cluster = Optional.ofNullable(m.getSpec().getPodName())
@@ -157,7 +172,11 @@ final class Administrator implements Oracle {
         return Optional.empty();
     }
 
-    /** An update stops without a hold if the last updated pod cannot replicate. Only its maintenance names the repair then. */
+    /**
+     * Follows the advice in a status to let the servers accept the new password. If the pod that was updated last
+     * cannot replicate, the rolling update stops although the webhook refuses nothing. The advice then appears only in
+     * the status of that pod's maintenance.
+     */
     private Optional<String> acceptPassword() {
         Optional<String> pod = run.maintenances().stream()
                 .filter(m -> refusals.held().isEmpty() && m.getSpec().getPodName() != null)
@@ -171,7 +190,7 @@ final class Administrator implements Oracle {
         return pod.map(any -> "the new password is accepted");
     }
 
-    /** Follows that advice only for a shard whose primary has lost its files. */
+    /** Follows the advice to force a failover, but only in a shard whose primary has lost its files. */
     private Optional<String> forceFailover() {
         Optional<MatchResult> advice = run.maintenances().stream()
                 .flatMap(m -> run.namespace.condition(m.getMetadata().getName(), ConditionType.Ready).stream())
@@ -198,7 +217,10 @@ final class Administrator implements Oracle {
                 .isEmpty();
     }
 
-    /** The servers elect no replica that has restarted since its primary was lost. A person promotes it, with or without the operator. */
+    /**
+     * Forces a failover to each replica whose primary has lost its files. The servers do not elect a replica that has
+     * restarted since its primary was lost. A person has to promote that replica, with or without the operator.
+     */
     void promoteOrphanedReplicas() {
         for (TrueCluster cluster : run.withShards()) {
             cluster.pods().stream()
@@ -211,7 +233,10 @@ final class Administrator implements Oracle {
         }
     }
 
-    /** Follows the advice to skip the restore, but only if the cause is not the operator's doing. */
+    /**
+     * Follows the advice to set {@code skipShardsRestore}, but only if the operator has not caused the problem. The
+     * status must name a pod that a scale-down has removed, or a pod that has started on its old files.
+     */
     private Optional<String> skipRestore() {
         List<String> causes = Stream.concat(
                         run.namespace.scaledDown.stream(),
@@ -236,7 +261,10 @@ final class Administrator implements Oracle {
         return Optional.empty();
     }
 
-    /** A description shows why a pod crashes, so the person can repair it. */
+    /**
+     * Simulates {@code kubectl describe pod} or {@code kubectl delete pod}. The output of {@code describe} shows why a
+     * pod crashes, so the administrator then repairs the pod.
+     */
     private Optional<String> runCommand(String verb, String pod) {
         TrueCluster cluster = run.clusterOf(pod);
         cluster.changes();
@@ -299,7 +327,7 @@ final class Administrator implements Oracle {
         return Optional.of("the budgets are removed").filter(text -> !names.isEmpty());
     }
 
-    /** Repairs the crashing servers of all clusters that have ever run. */
+    /** Repairs the crashing servers, except in a cluster whose servers have never started. */
     Optional<String> repairServers() {
         List<String> repaired = run.withShards().stream()
                 .flatMap(cluster -> cluster.pods().stream())

@@ -11,8 +11,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Lets a deleted pod start on the same worker in the control as with the operator. On a hostPath, the worker decides whether the pod finds
- * its files, and that luck says nothing about the operator.
+ * Records the worker on which each deleted pod restarts, and repeats that choice in the control run, which has no
+ * operator. With a hostPath volume, the worker decides whether the pod finds its files again. That luck must not affect
+ * the comparison of the two runs.
  */
 final class DeletedPods implements Oracle {
     private final Run run;

@@ -10,11 +10,17 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/** Draws a deletion or a resize, which the webhook only delays. It checks {@link Rule#DELETION_GETS_HANDOVER}. */
+/**
+ * Generates a random deletion, resize or scale-down of a pod, and checks {@link Rule#DELETION_GETS_HANDOVER}. The
+ * webhook can delay a deletion or a resize, but never refuses either.
+ */
 final class Deletions {
-    /** A fault or a stop has been noticed by all servers and by the operator's caches after this time. */
+    /** The seconds after which all servers and the operator's caches have noticed a fault or a stopped pod. */
     private static final int CALM = 15;
-    /** Four times the node timeout of the simulated servers, and the time of the call. */
+    /**
+     * The seconds after an election in which Redis may refuse the next failover of the shard. This is four times the
+     * node timeout of the simulated servers, plus the duration of the webhook call.
+     */
     private static final int ELECTION_PAUSE = 20 + DelayedCall.PATIENCE;
 
     private final Run run;
@@ -108,7 +114,10 @@ final class Deletions {
         }
     }
 
-    /** A released pod may stop at any moment. */
+    /**
+     * Returns whether the pod can be relied on to keep its copy. A released pod cannot, because it may stop at any
+     * moment.
+     */
     private boolean staysWithCopy(TrueCluster cluster, String pod) {
         return !cluster.isBroken(pod) && !namespace.isDrainable(pod) && !namespace.scaledDown.contains(pod);
     }

@@ -5,7 +5,10 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 
-/** Random choices. All are made before a case runs, so the runs with and without the operator get the same ones. */
+/**
+ * Makes the random choices of a case. All choices are made before the case runs, so the run with the operator and the
+ * run without the operator get the same choices.
+ */
 final class Dice {
     private final Random random;
 
@@ -14,7 +17,10 @@ final class Dice {
         random = new Random(new Random(seed).nextLong());
     }
 
-    /** Returns dice for one part of a case. A new choice in that part then leaves the other parts of a seed as they are. */
+    /**
+     * Returns a separate random generator for one part of a case. A choice that is later added to this part then does
+     * not change what the same seed generates in the other parts.
+     */
     Dice part() {
         return new Dice(random.nextLong());
     }
@@ -27,7 +33,7 @@ final class Dice {
         return random.nextInt(n) == 0;
     }
 
-    /** Both limits are possible. */
+    /** Returns a random number from {@code least} to {@code most}, both inclusive. */
     int between(int least, int most) {
         return least + random.nextInt(most - least + 1);
     }

@@ -4,11 +4,19 @@ import dev.redismaintenance.operator.simulation.world.Activity;
 import java.util.List;
 import java.util.function.Function;
 
-/** Draws what happens in a case: one to three series of requests, and beside them faults and the owner's changes. */
+/**
+ * Generates the random events of a case: one to three series of requests such as drains, and in parallel faults and
+ * changes by the cluster's owner.
+ */
 final class Events {
     private Events() {}
 
-    /** @param granted ends when the first request is over. Both runs of a case use the same second, so that their faults overlap alike */
+    /**
+     * Starts the requests, the faults and the owner's changes of a run.
+     *
+     * @param granted an activity that ends when the first request is over. It ends in the same second with and without
+     *     the operator, so that the faults overlap in the same way in both runs.
+     */
     static void draw(Run run, Dice dice, Activity granted) {
         Dice ofRequests = dice.part();
         Requests requests = new Requests(run, ofRequests);
@@ -25,7 +33,10 @@ final class Events {
         some(run, dice.part(), granted, List.of(0, 0, 1, 1, 2), own -> new OwnerChanges(run, own).any());
     }
 
-    /** These are drawn last, so that the other events of a seed are the same with and without them. */
+    /**
+     * Starts the deletions of a run. The deletions are generated last, so that a seed yields the same other events with
+     * and without deletions.
+     */
     static void drawDeletions(Run run, Dice dice, Activity granted) {
         some(run, dice.part(), granted, List.of(0, 1, 1, 1, 2), own -> new Deletions(run, own).any());
     }
@@ -38,7 +49,10 @@ final class Events {
         }
     }
 
-    /** Returns the wait for a moment around the first request, or for one soon after that has been granted. */
+    /**
+     * Returns an activity that waits for a random moment. The moment is either around the start of the first request,
+     * or soon after the first request is over.
+     */
     private static Activity moment(Run run, Dice dice, Activity granted) {
 
         return dice.oneIn(2) ? run.pause(dice.between(3, 35)) : granted.then(run.pause(dice.between(0, 20)));

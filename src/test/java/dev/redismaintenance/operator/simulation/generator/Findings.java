@@ -6,7 +6,10 @@ import java.util.EnumSet;
 import java.util.Map;
 import java.util.Set;
 
-/** What the oracles have found in one case. A case goes on after a violation, so that one fault does not hide another. */
+/**
+ * Collects what the oracles have found in one case. The case continues after a violation, so that one bug does not hide
+ * another bug.
+ */
 public final class Findings {
     private final Map<Rule, String> violations = new EnumMap<>(Rule.class);
     private final Set<Exemption> exemptions = EnumSet.noneOf(Exemption.class);
@@ -40,7 +43,7 @@ public final class Findings {
         }
     }
 
-    /** Returns whether the situation is the exempted one. */
+    /** Returns {@code applies}, and records the exemption as used if it applies. */
     boolean exempts(Exemption exemption, boolean applies) {
         if (applies) {
             exemptions.add(exemption);

@@ -20,30 +20,42 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Draws a whole case from a seed, and runs it twice: with the operator under all oracles, and without it. The operator gets only what it
- * gets in production: resources, pods, workers and the webhook's requests.
+ * Generates a whole test case from a seed, and runs the case twice. The first run has the operator, and all
+ * {@link Oracle}s check it. The second run, called the control, has no operator. The operator gets only what it gets in
+ * production: resources, pods, workers and the webhook's requests.
  */
 public final class GeneratedCase {
-    /** A crashed primary has been replaced by then. */
+    /** The seconds within which a replica has replaced a crashed primary. */
     private static final int SETTLED = 15;
 
-    /** The longest wait of the operator for something that is asked for takes two minutes. */
+    /**
+     * The seconds without progress after which a case counts as stuck. The operator itself waits at most two minutes
+     * before it acts on a request.
+     */
     private static final int STANDSTILL = 150;
 
     private static final int MOST_STANDSTILLS = 8;
     private static final int LONGEST_RUN = 2000;
 
-    /** The last eviction of a cancelled drain counts for up to 15 minutes. */
+    /**
+     * The time in which all maintenances must end. After a cancelled drain, the operator may keep the maintenance for
+     * up to 15 minutes after the last eviction request.
+     */
     private static final Duration LONGEST_END = Duration.ofMinutes(30);
 
     private static final int REST = 20;
-    /** Lower seeds have no deletions, so that the seeds that have found a fault keep their cases. */
+    /**
+     * Cases of lower seeds have no deletions, so that the seeds that once found a bug still generate the same cases.
+     */
     private static final long FIRST_SEED_WITH_DELETIONS = 2_000_000;
 
-    /** Lower seeds have no repair of the placement, for the same reason. */
+    /** Cases of lower seeds have no repair of the placement, so that those seeds also still generate the same cases. */
     private static final long FIRST_SEED_WITH_REPAIR = 3_000_000;
 
-    /** A spare is used after five minutes, and each further change takes seconds. */
+    /**
+     * The seconds that the repairs of a case may take. A repair waits five minutes before it uses a spare node, and
+     * each further change takes seconds.
+     */
     private static final int LONGEST_REPAIR = 500;
 
     private final Run run;
@@ -76,7 +88,8 @@ public final class GeneratedCase {
                     .forEach(cluster -> placements.put(
                             cluster.name, ofRepair.any(List.of("keep", "failover", "repair", "repair", "repair"))));
         }
-        // the first step follows after 20 seconds, so the first events meet it in many cases
+        // A repair takes its first step after 20 seconds, so with this pause the first events often overlap with that
+        // step.
         restBeforeEvents = placements.isEmpty() ? 0 : ofRepair.between(0, 30);
         repairs = new RepairIsSafe(run);
         deleted = new DeletedPods(run);
@@ -169,7 +182,7 @@ public final class GeneratedCase {
         }
     }
 
-    /** Returns whether everything has ended. */
+    /** Runs the case, and returns whether all its events and maintenances have ended. */
     private boolean play(Activity granted) {
         seconds(SETTLED);
         if (run.withOperator) {
@@ -234,7 +247,7 @@ public final class GeneratedCase {
         return run.isFinished();
     }
 
-    /** Returns whether even a cancellation of all requests has changed nothing. */
+    /** Returns whether the case makes no progress although all requests have been cancelled. */
     private boolean isStuck() {
         return run.cancelled && run.story.now() - Math.max(progressAt, run.pausesUntil()) >= STANDSTILL;
     }
@@ -254,7 +267,10 @@ public final class GeneratedCase {
                 .forEach(cluster -> run.workloads.acceptNewPassword(cluster.name + "-0"));
     }
 
-    /** Nobody asks for anything now, so the clock may jump while the operator only waits. */
+    /**
+     * Waits until all maintenances have ended, and returns whether they did. No request is open any more, so the clock
+     * may skip ahead while the operator only waits.
+     */
     private boolean finishMaintenances() {
         var end = run.namespace.world.clock().instant().plus(LONGEST_END);
         while (!isAtRest() && run.namespace.world.clock().instant().isBefore(end)) {
@@ -267,7 +283,10 @@ public final class GeneratedCase {
         return isAtRest();
     }
 
-    /** The verdict that shows a repair follows the last change within 30 seconds. */
+    /**
+     * Runs until the operator has had nothing to repair for 40 seconds. The operator reports a needed repair up to 30
+     * seconds after the last change.
+     */
     private void finishRepairs() {
         int idle = 0;
         for (int passed = 0;
@@ -332,7 +351,8 @@ public final class GeneratedCase {
         for (TrueCluster cluster : run.withShards()) {
             TrueCluster without = control.clusters.get(run.clusters.indexOf(cluster));
             int lost = cluster.servers.keysWithLostWrites();
-            // a destroyed shard ends the case, and later events of the control can bring a pod back to its files
+            // A destroyed shard ends the operator's run early. The control run continues, and its later events can
+            // bring a pod back to its files. The control's loss at the moment of the early end therefore counts too.
             int lostWithout = Math.max(
                     without.servers.keysWithLostWrites(),
                     ended ? 0 : other.lostAtComparison.getOrDefault(without.name, 0));

@@ -9,12 +9,16 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** The servers' part of {@link Rule#INVARIANTS}, and what {@link Rule#EVERYTHING_ENDS} forbids to leave behind. */
+/**
+ * Checks the part of {@link Rule#INVARIANTS} that concerns the servers. At the end, it checks for
+ * {@link Rule#EVERYTHING_ENDS} that no snapshot, label, cordon or changed setting is left behind.
+ */
 record Invariants(Run run) implements Oracle {
 
     @Override
     public void afterStep() {
-        // a renewal deletes the earlier snapshot with its next call, but the operator may be killed in between
+        // The operator renews a snapshot with two calls: it stores the new snapshot, and then deletes the old snapshot.
+        // The operator may be killed between the calls, so a replaced snapshot does not count.
         List<Snapshot> snapshots = run.namespace.kubernetes.snapshots(InMemoryKubernetes.NAMESPACE);
         Set<String> replaced =
                 snapshots.stream().flatMap(s -> s.record().replaces().stream()).collect(Collectors.toSet());

@@ -19,12 +19,14 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Draws the workers and the clusters of a case, with their volumes, budgets and lasting defects. */
+/**
+ * Generates the random workers and clusters of a case, with their volumes, PodDisruptionBudgets and lasting defects.
+ */
 final class Layout {
     private final Dice dice;
     private final List<String> workers;
 
-    /** Whether half of the clusters have their pods on any worker, so that their placement needs a repair. */
+    /** If true, half of the clusters get their pods on random workers, so that their placement needs a repair. */
     private final boolean careless;
 
     private Layout(Dice dice, boolean careless) {
@@ -148,8 +150,9 @@ final class Layout {
         Optional<String> secret = Optional.of(cluster.name + "-login").filter(name -> own.oneIn(3));
         secret.ifPresent(name -> run.namespace.kubernetes.putSecret(name, Map.of("password", "old")));
         Workloads.Template template = new Workloads.Template("v1", own.oneIn(3), secret, false);
-        // The pods of a second StatefulSet lack its name here, so the second webhook configuration could not select
-        // them.
+        // In this simulation, the pod names of a second StatefulSet do not begin with that StatefulSet's name. The
+        // fail-closed webhook configuration selects pods by name, and would miss these pods. A cluster is therefore
+        // split only if the main webhook itself fails closed.
         int split = !run.failsOpen && pods.size() > 5 && own.oneIn(2) ? 3 : 0;
         if (split > 0) {
             statefulSet(run, cluster, cluster.name + "-low", rules(own, 0, split), template);

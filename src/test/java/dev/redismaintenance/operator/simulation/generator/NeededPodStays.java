@@ -6,15 +6,24 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
-/** {@link Rule#NEEDED_POD_STAYS}. A replica does not vote, so the majority stays as long as no running primary stops. */
+/**
+ * Checks {@link Rule#NEEDED_POD_STAYS}. The majority needs no check of its own: replicas do not vote, so the majority
+ * remains as long as no running primary stops.
+ */
 final class NeededPodStays implements Oracle {
-    /** The operator needs a moment to select a pod: here the lag of its caches, and one check. */
+    /**
+     * The seconds that the operator needs to add a pod to the fail-closed webhook configuration. In the simulation,
+     * this is the lag of the operator's caches plus one periodic check.
+     */
     private static final int SELECTION_TIME = 5;
 
     private final Run run;
     private final Refusals refusals;
 
-    /** For how many seconds a running operator has known of a pod's request, or of a cluster's maintenance. */
+    /**
+     * Counts the seconds for which a running operator has known of a request for a pod, or of a maintenance in a
+     * cluster. The key is the name of the pod or of the cluster.
+     */
     private final Map<String, Integer> known = new HashMap<>();
 
     NeededPodStays(Run run, Refusals refusals) {

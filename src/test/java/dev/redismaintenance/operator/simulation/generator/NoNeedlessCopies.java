@@ -12,9 +12,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** {@link Rule#NO_NEEDLESS_MIGRATION} and {@link Rule#NO_NEEDLESS_BORROWING}, judged at the command that begins the copy. */
+/**
+ * Checks {@link Rule#NO_NEEDLESS_MIGRATION} and {@link Rule#NO_NEEDLESS_BORROWING}. Each slot migration and each
+ * borrowed node is judged when the operator sends the command that begins to copy data.
+ */
 final class NoNeedlessCopies implements Oracle {
-    /** The operator decides on a copy some steps before its first command, so a cause counts for this long after its end. */
+    /**
+     * The seconds for which a cause still justifies a copy after the cause has ended. The operator decides on a copy
+     * several steps before it sends the first command.
+     */
     private static final int DECISION_TIME = 15;
 
     private final Run run;
@@ -24,9 +30,15 @@ final class NoNeedlessCopies implements Oracle {
     private final Map<String, Integer> immobileAt = new HashMap<>();
     private final Map<String, Integer> allowedAt = new HashMap<>();
 
-    /** The shard to which the servers have moved a replica. A return to that shard borrows nothing. */
+    /**
+     * Maps a replica to the shard to which the servers themselves have moved it. Attaching the replica to that shard
+     * again does not count as borrowing.
+     */
     private final Map<String, Integer> migratedTo = new HashMap<>();
-    /** The primaries whose migration has been judged, until they own no slot or all slots are back. */
+    /**
+     * The primaries whose slot migration has already been judged. They stay in this set until the slots of each shard
+     * have exactly one owner again.
+     */
     private final Set<String> migrating = new HashSet<>();
 
     private Optional<String> importer = Optional.empty();
@@ -76,7 +88,7 @@ final class NoNeedlessCopies implements Oracle {
         return times.containsKey(pod) && run.story.now() - times.get(pod) <= DECISION_TIME;
     }
 
-    /** Each move reaches its target first, and its source second. */
+    /** The operator sends the commands of a slot migration to the target first, and to the source second. */
     @Override
     public void beforeCommand(TrueCluster cluster, String pod, Call call) {
         if (call.what().equals("replicate")) {
@@ -105,8 +117,8 @@ final class NoNeedlessCopies implements Oracle {
         SlotRanges ofTarget =
                 cluster.slotsOf.getOrDefault(cluster.shardOf.getOrDefault(target, TrueCluster.SPARE), SlotRanges.NONE);
         int shard = cluster.servedBy(source);
-        // slots that go home, or that a primary only keeps for another shard, belong to a migration that has been
-        // judged
+        // Slots that return to their shard belong to a migration that has already been judged. The same holds for slots
+        // that the source only keeps for another shard.
         boolean returns = slots.intersects(ofTarget) || !slots.intersects(cluster.slotsOf.get(shard));
         if (returns || !migrating.add(source)) {
             return;

@@ -8,9 +8,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Draws a fault of the operator's pods. The run without the operator has only the evictions that come with it. */
+/**
+ * Generates a random fault of the operator's pods. In the run without the operator, only the evictions that accompany
+ * the fault have an effect.
+ */
 record OperatorFaults(Run run, Dice dice) {
-    /** A pass makes some ten to a hundred calls. */
+    /**
+     * The most external calls that an operator process makes before it is killed. One reconciliation pass makes about
+     * ten to a hundred calls.
+     */
     private static final int LONGEST_LIFE = 1000;
 
     Activity any() {
@@ -30,7 +36,10 @@ record OperatorFaults(Run run, Dice dice) {
         };
     }
 
-    /** Meanwhile a tool such as the descheduler asks once for some pods. */
+    /**
+     * Takes the operator down for the given time. Meanwhile a tool such as the descheduler tries once to evict some
+     * pods.
+     */
     private Activity outage(int seconds) {
         List<String> pods = dice.shuffled(dice.any(run.withShards()).pods()).subList(0, dice.between(1, 3));
         return run.begin("the operator is down for " + seconds + " s, and " + pods + " are asked for once")

@@ -2,7 +2,10 @@ package dev.redismaintenance.operator.simulation.generator;
 
 import dev.redismaintenance.memory.Call;
 
-/** Watches a run from outside: the servers' true state, the commands that reach them, and what Kubernetes shows to a user. */
+/**
+ * Checks a run of a generated case from outside the operator. An oracle sees the servers' true state, the commands that
+ * reach the servers, and what Kubernetes shows to a user.
+ */
 interface Oracle {
 
     /** Runs after the activities of a second, after each pass of the operator, and after the servers have advanced. */
@@ -10,18 +13,20 @@ interface Oracle {
 
     default void afterSecond() {}
 
-    /** The operator sends this command to the server of this pod. It has not had its effect yet. */
+    /** Runs when the operator sends a command to the server of this pod, before the command takes effect. */
     default void beforeCommand(TrueCluster cluster, String pod, Call call) {}
 
-    /** The same for a command of the repair of a placement. */
+    /** Runs in place of {@link #beforeCommand} if the command belongs to a repair of the placement. */
     default void beforeRepair(TrueCluster cluster, String pod, Call call) {}
 
-    /** The webhook has let this pod go, or the operator evicts it. It still runs. */
+    /**
+     * Runs when the webhook has allowed this pod to stop, or when the operator evicts the pod. The pod still exists.
+     */
     default void beforeStop(TrueCluster cluster, String pod) {}
 
-    /** Nothing has happened for longer than any wait of the operator. */
+    /** Runs when nothing has happened for longer than the operator ever waits. */
     default void atStandstill() {}
 
-    /** All faults are repaired, and all maintenances have ended. */
+    /** Runs after all faults have been repaired and all maintenances have ended. */
     default void atEnd() {}
 }

@@ -16,9 +16,15 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** Draws a change by the owner of a cluster, and notes it in the {@link TrueCluster}. The owner does not look at the operator. */
+/**
+ * Generates a random change by the owner of a cluster, such as adding a node, and records the change in the
+ * {@link TrueCluster}. The owner pays no attention to what the operator is doing.
+ */
 final class OwnerChanges {
-    /** The owner waits so long for a cluster in which {@code --cluster check} finds nothing, and otherwise leaves it. */
+    /**
+     * The seconds for which the owner waits until {@code --cluster check} would find no problem. After that time, the
+     * owner drops the change.
+     */
     private static final int PATIENCE = 40;
 
     private final Run run;
@@ -27,7 +33,7 @@ final class OwnerChanges {
     private final InMemoryCluster servers;
     private final Owner owner;
 
-    /** The order in which the owner considers the first pods. */
+    /** The pods that the cluster has at the start, in the random order in which the owner picks them for a change. */
     private final List<String> preferred;
 
     private final int shard;
@@ -55,7 +61,9 @@ final class OwnerChanges {
         };
     }
 
-    /** The node joins before the first request, and gets its slots at the moment of this event. */
+    /**
+     * Adds a shard. The new node joins before the first request, and gets its slots when the returned activity runs.
+     */
     private Activity addShard() {
         run.start(scaleUp(this::addNode));
         return whenSound(
@@ -107,7 +115,10 @@ final class OwnerChanges {
                 .allMatch(pod -> cluster.primaryFor(pod).isPresent() || cluster.shardOf.get(pod) == TrueCluster.SPARE);
     }
 
-    /** Slots that go to a terminating pod are lost with or without the operator. Only the timing of the two runs would differ. */
+    /**
+     * Returns whether no spare node is terminating. Slots that move to a terminating pod are lost with or without the
+     * operator, so the two runs would differ only by their timing.
+     */
     private boolean noSpareTerminates() {
         return cluster.members(TrueCluster.SPARE).stream().noneMatch(run.namespace.pods::isTerminating);
     }
@@ -142,7 +153,10 @@ final class OwnerChanges {
         }));
     }
 
-    /** The owner scales a member away without {@code del-node}, whatever its role is by now. A held scale-down is taken back. */
+    /**
+     * Scales the StatefulSet down without {@code del-node}, whatever role the removed member has by then. If the
+     * webhook keeps holding the pod, the owner reverts the scale-down.
+     */
     Activity scaleDownMember() {
         Supplier<String> highest = () -> cluster.pods().get(cluster.pods().size() - 1);
         BooleanSupplier possible = () -> run.namespace.scaledDown.isEmpty()
@@ -202,7 +216,10 @@ final class OwnerChanges {
         servers.personFailsOver(pod);
     }
 
-    /** The owner takes a replica that has been evicted, if there is one, because a maintenance may still care for that. */
+    /**
+     * Applies the change to a replica. The owner prefers a replica that has been evicted, because a maintenance may
+     * still be in charge of that replica.
+     */
     private Activity withReplica(Predicate<String> suits, Consumer<String> change) {
         Supplier<Optional<String>> choice = () -> preferred.stream()
                 .filter(this::isReplica)

@@ -6,14 +6,17 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** {@link Rule#OWNERS_LAYOUT_STAYS}. The roles within a shard may differ in the end, because they follow the pods that have moved. */
+/**
+ * Checks {@link Rule#OWNERS_LAYOUT_STAYS}. The roles within a shard may differ at the end, because the operator adapts
+ * the roles when pods have moved to other workers.
+ */
 final class OwnersLayoutStays implements Oracle {
     private final Run run;
 
-    /** The pods that a maintenance has named since a person has promoted a replica of their shard. */
+    /** The pods that a maintenance has covered since a person promoted a replica of their shard. */
     private final Set<String> maintained = new HashSet<>();
 
-    /** The pods that have lost their files before the other nodes had heard of their new primary. */
+    /** The replicas that the owner has moved, and that lost their files before the other nodes learned of the move. */
     private final Set<String> unheard = new HashSet<>();
 
     OwnersLayoutStays(Run run) {

@@ -10,9 +10,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** The pods that the webhook keeps refusing. */
+/** Records the webhook's answers, and tells the oracles which pods the webhook keeps refusing. */
 final class Refusals {
-    /** VPA has the longest pause between two requests. */
+    /**
+     * The seconds within which every simulated tool repeats a refused request. The Vertical Pod Autoscaler has the
+     * longest pause.
+     */
     private static final int REPEATED_WITHIN = 61;
 
     private final Run run;
@@ -21,7 +24,11 @@ final class Refusals {
     private final Map<String, Held> byPod = new TreeMap<>();
     private final Map<String, Disruption.Kind> kinds = new HashMap<>();
 
-    /** @param since the second of the first refusal of an unbroken series */
+    /**
+     * A pod that the webhook keeps refusing.
+     *
+     * @param since the second of the first refusal in an unbroken series of refusals
+     */
     record Held(String pod, String uid, boolean update, String message, int since, int last) {}
 
     Refusals(Run run) {
@@ -65,12 +72,12 @@ final class Refusals {
         return kinds.get(pod) == Disruption.Kind.CONTROLLER_DELETION;
     }
 
-    /** Returns whether a tool keeps asking for the pod, and the webhook admits that. */
+    /** Returns whether the webhook has recently admitted a request to stop the pod. */
     boolean isAdmitted(String pod) {
         return admittedAt.containsKey(pod) && run.story.now() - admittedAt.get(pod) <= REPEATED_WITHIN;
     }
 
-    /** Returns whether a tool keeps asking for a pod, and its last call of the webhook has failed on the way. */
+    /** Returns whether the latest webhook call for any pod is recent, and has failed without an answer. */
     boolean lastCallFailed() {
         return failedAt.values().stream().anyMatch(at -> run.story.now() - at <= REPEATED_WITHIN);
     }

@@ -14,12 +14,15 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** {@link Rule#REPAIR_IS_SAFE}. It also notes the new shards in the {@link TrueCluster}, because the owner has asked for them. */
+/**
+ * Checks {@link Rule#REPAIR_IS_SAFE}. When a repair moves a replica, this class also records the replica's new shard in
+ * the {@link TrueCluster}, because the owner has asked for the repair.
+ */
 final class RepairIsSafe implements Oracle {
     private final Run run;
     private Optional<ProtectionReports> reports = Optional.empty();
 
-    /** The shards from which a repair has taken the only replica, by the name of their cluster. */
+    /** Maps the name of a cluster to the shard whose only replica a repair has taken away. */
     private final Map<String, Integer> withoutReplica = new HashMap<>();
 
     RepairIsSafe(Run run) {
@@ -32,7 +35,7 @@ final class RepairIsSafe implements Oracle {
         run.story.tell("placement: " + placements);
     }
 
-    /** Returns whether the operator still wants to take a step. */
+    /** Returns whether the operator still plans a step of a repair. */
     boolean hasWork() {
         return reports.stream()
                 .anyMatch(all -> all.names().stream()
@@ -106,7 +109,7 @@ final class RepairIsSafe implements Oracle {
         return cluster.servers.up(pod) && cluster.primaryFor(pod).isPresent() && !cluster.isCopy(pod);
     }
 
-    /** Returns the number of workers, or of zones if the pods have three. */
+    /** Returns on how many workers the given pods run. If the cluster spans three zones, it counts zones instead. */
     private long places(List<String> pods, String further) {
         TrueCluster cluster = run.clusterOf(further);
         return Stream.concat(pods.stream(), Stream.of(further))

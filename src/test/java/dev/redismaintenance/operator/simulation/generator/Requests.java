@@ -11,12 +11,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Draws what tools and people ask for: drains, evictions, updates and maintenances. */
+/** Generates the random requests of tools and people: drains, evictions, rolling updates and manual maintenances. */
 final class Requests {
     static final String DRAIN = "drain of ";
     static final String DRAINED = "drained: ";
 
-    /** The notice of a spot instance, and the patience of cluster-autoscaler. */
+    /**
+     * The seconds between the notice of a spot instance and its shutdown. cluster-autoscaler gives up a drain after the
+     * same time.
+     */
     private static final int NOTICE = 120;
 
     private final Run run;
@@ -47,13 +50,19 @@ final class Requests {
         };
     }
 
-    /** One tool at a time services a worker, and one worker stays open. */
+    /**
+     * Delays the work until no other tool services this worker, and until at least one other worker stays in service.
+     */
     private Activity service(String worker, Activity work) {
         Activity turn = () -> run.serviced.size() < run.workers.size() - 1 && run.serviced.add(worker);
         return turn.then(work).then(Activity.once(() -> run.serviced.remove(worker)));
     }
 
-    /** Some outages last longer than two minutes, for which the operator waits for a replica. With local volumes, the pods are down. */
+    /**
+     * Returns the pause in which a worker or a pod is out of service. Some pauses exceed the two minutes for which the
+     * operator waits for a replica. Long pauses are more frequent with local volumes, because the pods are then down
+     * for the whole pause.
+     */
     private Activity outage() {
         boolean local = run.clusters.stream().anyMatch(cluster -> cluster.volumes == Volumes.LOCAL);
         return Activity.once(run::requestIsOver)
@@ -87,7 +96,10 @@ final class Requests {
         });
     }
 
-    /** A drain with a timeout, whose tool uncordons the worker after each attempt. In the end it gives up, or waits without a limit. */
+    /**
+     * Simulates a tool that drains with a timeout, and uncordons the worker after each attempt. After the last attempt,
+     * the tool either gives up or drains without a timeout.
+     */
     private Activity shortDrains(String worker, int attempts, boolean givesUp) {
         Activity all = run.begin(attempts + " short drains of " + worker);
         for (int i = 0; i < attempts; i++) {
@@ -109,7 +121,10 @@ final class Requests {
                 .then(Activity.once(() -> namespace.taintWithDeadline(worker, false)));
     }
 
-    /** The worker gets a removal taint, and goes down with whatever is left on it. A new one of the same name replaces it. */
+    /**
+     * Simulates a spot instance that is reclaimed. The worker gets a removal taint, and later goes down with all pods
+     * that are still on it. A new worker of the same name then replaces the old worker.
+     */
     private Activity spotNotice(String worker) {
         return run.begin("spot notice for " + worker)
                 .then(Activity.once(() -> {
@@ -156,7 +171,10 @@ final class Requests {
         };
     }
 
-    /** The person does the work once the maintenance is Ready, and deletes it without that if it stalls. */
+    /**
+     * Simulates a manual maintenance. The person does the work once the maintenance is Ready, and then deletes the
+     * maintenance. If the maintenance stalls, the person deletes it without doing the work.
+     */
     private Activity maintain(String name, Consumer<NodeMaintenanceSpec> options, Activity work) {
         Activity create = Activity.once(() -> {
             namespace.kubernetes.apply(name, null, options);
@@ -187,7 +205,7 @@ final class Requests {
                 .then(unlessCancelled(() -> pods.stream().anyMatch(namespace.scaledDown::contains) || evictions.act()));
     }
 
-    /** An update may cure crashing servers, bring a new password, or be rolled back. */
+    /** Simulates a rolling update. The update may fix crashing servers, introduce a new password, or be rolled back. */
     private Activity update(TrueCluster cluster) {
         boolean cures = dice.oneIn(2);
         boolean rotates = cluster.statefulSets.get(0).first.secret().isPresent() && dice.oneIn(3);

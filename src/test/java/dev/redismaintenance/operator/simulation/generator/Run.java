@@ -17,9 +17,12 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/** One run of a case: its namespace, the true state of its clusters, and the events that are still going on. */
+/** Holds the state of one run of a case: the namespace, the true state of the clusters, and the unfinished events. */
 final class Run {
-    /** The passes take most of the time of a case. So after this many seconds without a change they are {@link #STRIDE} seconds apart. */
+    /**
+     * After this many seconds without a change, the operator's reconciliation passes run only every {@link #STRIDE}
+     * seconds. The passes take most of the test's running time.
+     */
     private static final int QUIET = 5;
 
     static final int STRIDE = 10;
@@ -50,7 +53,7 @@ final class Run {
     boolean failsOpen;
     boolean leaseTaken;
 
-    /** The people who wait for a request have given up. */
+    /** Whether the simulated people have cancelled all their requests. */
     boolean cancelled;
 
     private Optional<Integer> firstRequestOverAfter = Optional.empty();
@@ -116,7 +119,7 @@ final class Run {
         return unfinished == 0;
     }
 
-    /** Returns the beginning of an event. */
+    /** Returns an activity that records the beginning of an event. */
     Activity begin(String event) {
         return Activity.once(() -> {
             begun.add(event);
@@ -150,7 +153,7 @@ final class Run {
         afterDeletion = listener;
     }
 
-    /** Returns whether the pod that stops right now does so without having asked. */
+    /** Returns whether the pod that is stopping right now was deleted without a call of the webhook. */
     boolean isForcing() {
         return forcing;
     }

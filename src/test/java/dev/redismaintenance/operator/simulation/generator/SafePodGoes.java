@@ -7,9 +7,15 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** {@link Rule#SAFE_POD_GOES}. The pods of a cluster take turns, so it is enough that one of them goes. */
+/**
+ * Checks {@link Rule#SAFE_POD_GOES}. The pods of a cluster stop one after the other, so the rule is kept as long as any
+ * one of the held pods stops in time.
+ */
 final class SafePodGoes implements Oracle {
-    /** The longest turn that another request can keep unused is that of a single eviction, with 90 seconds. */
+    /**
+     * The seconds for which the webhook may hold pods that could safely stop. Another request can block these pods
+     * without making progress itself. A single eviction does that for the longest time, 90 seconds.
+     */
     private static final int LONGEST_HOLD = 130;
 
     private final Run run;
@@ -48,7 +54,10 @@ final class SafePodGoes implements Oracle {
         }
     }
 
-    /** A primary counts if a replica on an open worker can take over.  */
+    /**
+     * Returns whether the held pod could stop without harm. A running primary could stop if a replica can take over
+     * that is neither on a cordoned worker nor in a manual maintenance.
+     */
     private boolean isSafe(TrueCluster cluster, Refusals.Held held) {
         String pod = held.pod();
 
@@ -69,7 +78,10 @@ final class SafePodGoes implements Oracle {
                 && copies.stream().anyMatch(this::isOpen);
     }
 
-    /** A person's maintenance of one pod releases the whole worker, which counts as down then (invariant 3). */
+    /**
+     * Returns whether a manual maintenance has released a pod on this pod's worker. That whole worker then counts as
+     * down (invariant 3 in docs/development.md).
+     */
     private boolean isBesideReleasedPod(String pod) {
         Pods pods = run.namespace.pods;
         return run.personsMaintenances.entrySet().stream()

@@ -5,10 +5,13 @@ import dev.redismaintenance.operator.simulation.world.Activity;
 import dev.redismaintenance.operator.simulation.world.Workloads;
 import dev.redismaintenance.server.ServerException;
 
-/** Draws a fault of a server or a worker. Each ends by itself. */
+/** Generates a random fault of a server or a worker. Each fault ends by itself. */
 record ServerFaults(Run run, Dice dice) {
 
-    /** A server without a claim has its keys in an emptyDir, where they survive a restart of the container. */
+    /**
+     * Chooses how a server crashes. A server without a PersistentVolumeClaim has its keys in an emptyDir, where the
+     * keys survive a restart of the container.
+     */
     static Workloads.Crash crash(TrueCluster cluster, Dice dice) {
         boolean script = dice.oneIn(4);
         if (cluster.volumes == Volumes.NONE) {
@@ -54,7 +57,7 @@ record ServerFaults(Run run, Dice dice) {
                         State.FAULT_DURING_MAINTENANCE, !run.maintenances().isEmpty())));
     }
 
-    /** A server has one fault at a time. */
+    /** Returns a fault of random duration. The fault is skipped if the server is down or already has a fault. */
     private Activity fault(String pod, String what, Runnable start, Runnable end) {
         return fault(pod, what, dice.between(3, 45), start, end);
     }

@@ -1,6 +1,9 @@
 package dev.redismaintenance.operator.simulation.generator;
 
-/** What a case can reach. The oracles would also pass if no case did. */
+/**
+ * Lists the situations that the generated cases must reach. The test counts them, because the oracles would also pass
+ * if no case ever reached a difficult situation.
+ */
 public enum State {
     HANDOVER,
     HANDOVER_BEFORE_DELETION,
@@ -9,11 +12,11 @@ public enum State {
     /** A pod has started without its files, and has a copy of its shard again. */
     EMPTY_POD_JOINED,
     PERSONS_MAINTENANCE_READY,
-    /** A pod is asked for while another pod of its cluster waits for its cordoned worker. */
+    /** A tool asks to stop a pod while another pod of the same cluster is pending because its worker is cordoned. */
     REQUEST_WHILE_POD_IS_AWAY,
     BUDGET_REFUSES,
     POD_OUTSIDE_CLUSTER_ASKED,
-    /** A call of the webhook has failed, and the second configuration has decided. */
+    /** A call of the main webhook has failed, so the fail-closed webhook configuration alone has decided. */
     SECOND_CONFIGURATION_DECIDES,
     FAULT_DURING_MAINTENANCE,
     OWNER_ACTS_DURING_MAINTENANCE,
@@ -22,6 +25,6 @@ public enum State {
     REPAIR_FAILS_OVER,
     REPAIR_COPIES,
 
-    /** The same events have cost a copy or a write without the operator. */
+    /** The run without the operator has lost more copies or more writes than the run with the operator. */
     HARM_WITHOUT_OPERATOR
 }

@@ -15,14 +15,18 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** {@link Rule#STATUS_IS_TRUE}, for the maintenances of people and the automatic ones alike. */
+/** Checks {@link Rule#STATUS_IS_TRUE}, for manual and automatic maintenances alike. */
 final class StatusIsTrue implements Oracle {
     /** An election, its gossip and the lag of the caches take up to 13 seconds. */
     private static final int NOTICED_WITHIN = 15;
 
     private static final int ARRIVAL_NOTICED_WITHIN = 5;
 
-    /** The statuses of a drain's pod and of its worker each leave out what passes within ten seconds, and then wait for a pass. */
+    /**
+     * The seconds for which a status may be outdated. In a drain, the pod's maintenance and the worker's maintenance
+     * each have a status. Each status omits states that last less than ten seconds, and is then written only in the
+     * next reconciliation pass.
+     */
     private static final int REPORTED_WITHIN = 2 * (10 + Run.STRIDE);
 
     private final Run run;
@@ -106,7 +110,7 @@ final class StatusIsTrue implements Oracle {
         });
     }
 
-    /** A refused maintenance has changed nothing. */
+    /** Checks that a maintenance has not cordoned its worker if its status says that nothing was changed. */
     private void checkRefusal(NodeMaintenance m, Condition ready) {
         String worker = m.getSpec().getNodeName();
         String self = InMemoryKubernetes.NAMESPACE + "/" + m.getMetadata().getName();

@@ -5,7 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** What has happened in a run, for the message of a failure. */
+/** Logs what happens in a run, for the message of a failed test. */
 final class Story {
     private final List<String> lines = new ArrayList<>();
     private final Map<String, String> latest = new HashMap<>();
@@ -25,12 +25,15 @@ final class Story {
         changedAt = second;
     }
 
-    /** Returns for how many seconds there was nothing to tell. */
+    /** Returns the seconds since the last entry. */
     int quietFor() {
         return second - changedAt;
     }
 
-    /** Tells the state of something if it has changed. Durations in messages are no change. */
+    /**
+     * Logs the state of the subject if the state has changed. A different duration in the text does not count as a
+     * change.
+     */
     void tellChange(String subject, String state) {
         String before = latest.put(subject, state);
         if (before == null || !(state.equals(before) || withoutDurations(state).equals(withoutDurations(before)))) {

@@ -15,9 +15,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** A cluster as its owner has laid it out, and as its servers really are. Nothing here comes from the operator. */
+/**
+ * Describes a cluster as its owner has laid it out, and as its servers really are. The oracles compare the operator's
+ * claims with this class, which takes no data from the operator.
+ */
 final class TrueCluster {
-    /** The shard of a member without slots. */
+    /** The value in {@link #shardOf} for a spare node, which belongs to no shard. */
     static final int SPARE = -1;
 
     final String name;
@@ -31,10 +34,13 @@ final class TrueCluster {
 
     final Map<Integer, SlotRanges> slotsOf = new TreeMap<>();
 
-    /** The limit of each budget that selects all pods. */
+    /**
+     * Maps the name of each PodDisruptionBudget to its {@code maxUnavailable}. Each budget selects all pods of the
+     * cluster.
+     */
     final Map<String, Integer> budgets = new TreeMap<>();
 
-    /** The members that have lost their files, or may have, in a way that the operator does not answer for. */
+    /** The members that have lost their files, or may have lost them, for a reason that is not the operator's fault. */
     final Set<String> lostFiles = new TreeSet<>();
 
     /** The servers that are silent, cannot save, or cannot reach their primary because of a fault. */
@@ -45,10 +51,13 @@ final class TrueCluster {
 
     /** The replicas that the owner has given another primary. */
     final Set<String> movedByOwner = new TreeSet<>();
-    /** No server has room for the slots of another shard. */
+    /** Whether all servers lack the memory to take the slots of another shard. */
     boolean full;
 
-    /** The pods that have started on their old files again, without an eviction by the operator. */
+    /**
+     * The pods that have found their outdated files on a hostPath again, after an eviction that did not come from the
+     * operator.
+     */
     final Set<String> onOldFiles = new TreeSet<>();
 
     boolean hasNewPassword;
@@ -78,7 +87,7 @@ final class TrueCluster {
         servers.replaceLostPrimaries();
     }
 
-    /** Returns the pods that the StatefulSets have now, members or not. */
+    /** Returns the present pods of the StatefulSets, including pods that are not members of the Redis cluster. */
     List<String> pods() {
         return watched.pods().stream()
                 .filter(pod -> !namespace.scaledDown.contains(pod) || namespace.pods.exists(pod))
@@ -156,7 +165,10 @@ final class TrueCluster {
                 .toList();
     }
 
-    /** Returns whether the pod has keys of a shard of which no running server has any. Keys of slots that have moved away do not count. */
+    /**
+     * Returns whether the pod has the last keys of its shard, because no running server has any keys of that shard.
+     * Keys in slots that have moved to another shard do not count.
+     */
     boolean hasLastFiles(String pod) {
         Optional<String> primary = primaryFor(pod);
         return primary.isPresent()
@@ -174,12 +186,12 @@ final class TrueCluster {
                 || ((lostFiles.contains(pod) || hasNewPassword) && !isCopy(pod));
     }
 
-    /** Returns whether the member runs empty and alone, and waits for a person to join it. */
+    /** Returns whether the member has restarted empty outside the cluster, and needs a person to join it again. */
     boolean runsOutside(String pod) {
         return lostFiles.contains(pod) && shardOf.containsKey(pod) && servers.up(pod) && !servers.isMember(pod);
     }
 
-    /** Returns whether slots belong to a node whose files are gone, and no pod has their keys. */
+    /** Returns whether a shard is lost: a node has lost its files, and no pod has the keys of the shard any more. */
     boolean hasDestroyedShard() {
         return !lostFiles.isEmpty()
                 && slotsOf.values().stream()
@@ -191,7 +203,9 @@ final class TrueCluster {
                                         && servers.holdsKeys(pod)));
     }
 
-    /** Returns whether the pod replicates a node whose files were lost in a way that the operator does not answer for. */
+    /**
+     * Returns whether the pod replicates a node that has lost its files for a reason that is not the operator's fault.
+     */
     boolean followsLostFiles(String pod) {
         return servers.primaryOf(pod)
                 .filter(primary -> lostFiles.stream().anyMatch(lost -> primary.startsWith(lost + "~")))
@@ -202,7 +216,7 @@ final class TrueCluster {
         return servers.majorityWithout(List.of());
     }
 
-    /** Returns the members of shards that have no working copy. */
+    /** Returns the members that belong to a shard but have no working copy of that shard. */
     List<String> missingCopies() {
         return shardOf.keySet().stream()
                 .filter(pod -> shardOf.get(pod) != SPARE && !isCopy(pod))

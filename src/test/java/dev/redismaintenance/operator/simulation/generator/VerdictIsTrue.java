@@ -10,7 +10,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** {@link Rule#VERDICT_IS_TRUE}. The verdicts are taken at rest, and compared if the first event is a drain that nothing else meets. */
+/**
+ * Checks {@link Rule#VERDICT_IS_TRUE}. This class reads the verdicts before the first event. It compares them with the
+ * outcome only if the first event is a drain that no other event disturbs.
+ */
 final class VerdictIsTrue implements Oracle {
     private static final int FIRST_CHECK_WITHIN = 45;
 
@@ -24,7 +27,9 @@ final class VerdictIsTrue implements Oracle {
         this.run = run;
     }
 
-    /** Lets the operator check all clusters once. That must change nothing. */
+    /**
+     * Lets the operator check all clusters once, and records its verdicts. The operator's check must change nothing.
+     */
     ProtectionReports takeVerdicts() {
         ProtectionReports reports = new ProtectionReports(run.namespace).monitor(true);
         for (int i = 0; i < FIRST_CHECK_WITHIN && reports.writes < run.clusters.size(); i++) {
@@ -51,7 +56,7 @@ final class VerdictIsTrue implements Oracle {
 
     @Override
     public void beforeRepair(TrueCluster cluster, String pod, Call call) {
-        // the verdicts were about another placement
+        // The repair changes the placement, so the recorded verdicts no longer apply and are not compared.
         compared = true;
     }
 

@@ -2,13 +2,13 @@ package dev.redismaintenance.operator.simulation.generator;
 
 /** Where the pods of a cluster keep their files. */
 enum Volumes {
-    /** An emptyDir, so each new pod is a new node. */
+    /** The pod has only an emptyDir, so each recreated pod starts empty with a new node ID. */
     NONE,
     /** A claim that follows its pod to any worker. */
     MOVABLE,
     /** A claim that binds its pod to one worker. */
     LOCAL,
-    /** A claim on a hostPath without node affinity, so a pod has other files on each worker. */
+    /** A claim on a hostPath without node affinity, so the pod finds different files on each worker. */
     HOST_PATH;
 
     boolean keepsNodeId() {

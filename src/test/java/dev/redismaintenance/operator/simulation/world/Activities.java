@@ -7,7 +7,10 @@ import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** What kubectl, the StatefulSet controller and people do in a {@link SharedNamespace}. */
+/**
+ * Creates the {@link Activity} objects that simulate kubectl, autoscalers, the StatefulSet controller and people in a
+ * {@link SharedNamespace}.
+ */
 public final class Activities {
     /** The seconds after which kubectl repeats a refused eviction. */
     public static final int RETRY = 5;
@@ -18,17 +21,20 @@ public final class Activities {
         this.namespace = namespace;
     }
 
-    /** Like {@code kubectl drain}. The worker stays cordoned. */
+    /** Simulates {@code kubectl drain}. The worker stays cordoned afterwards. */
     public Activity drain(String worker) {
         return Activity.once(() -> namespace.pods.cordon(worker)).then(evictAll(worker));
     }
 
-    /** Drains the worker, and uncordons it after a reboot of so many seconds. */
+    /** Drains the worker, waits the given seconds for its reboot, and uncordons the worker. */
     public Activity reboot(String worker, int seconds) {
         return drain(worker).then(Activity.pause(seconds)).then(Activity.once(() -> namespace.pods.uncordon(worker)));
     }
 
-    /** Like a drain with a timeout, whose tool uncordons the worker and tries again after a pause. */
+    /**
+     * Simulates a tool that drains with a timeout. After each timeout, the tool uncordons the worker, pauses, and tries
+     * again.
+     */
     public Activity drainInAttempts(String worker, int attempt, int pause) {
         return inAttempts(worker, attempt, pause, RETRY, cordon -> {
             if (cordon) {
@@ -39,7 +45,10 @@ public final class Activities {
         });
     }
 
-    /** Like cluster-autoscaler with its defaults. A new worker of the same name replaces the removed one. */
+    /**
+     * Simulates how cluster-autoscaler removes a worker with its default settings. A new worker of the same name
+     * replaces the removed worker.
+     */
     public Activity scaleDown(String worker) {
         return inAttempts(worker, 120, 180, 10, taint -> namespace.taintWithDeadline(worker, taint));
     }
@@ -62,7 +71,10 @@ public final class Activities {
         }.then(Activity.pause(RETRY)).then(Activity.once(() -> close.accept(false)));
     }
 
-    /** Like the vertical pod autoscaler: each minute it asks for one pod after the other, until one is evicted. */
+    /**
+     * Simulates the Vertical Pod Autoscaler. Once a minute, it tries to evict the remaining pods in order, and stops at
+     * the first eviction that succeeds.
+     */
     public Activity resize(List<String> pods) {
         List<String> left = new ArrayList<>(pods);
         return every(60, () -> {
@@ -74,7 +86,10 @@ public final class Activities {
         });
     }
 
-    /** Like a drain whose evictions pass the webhook and fail at a PodDisruptionBudget. It never ends. */
+    /**
+     * Simulates a drain whose evictions reach the webhook, but are always refused by a PodDisruptionBudget. This drain
+     * never ends.
+     */
     public Activity drainAgainstBudget(String worker) {
         return Activity.once(() -> namespace.pods.cordon(worker)).then(every(RETRY, () -> {
             namespace.on(worker).forEach(pod -> namespace.admits(pod, Disruption.Kind.EVICTION));
@@ -82,7 +97,7 @@ public final class Activities {
         }));
     }
 
-    /** Asks for all pods of the worker until none is left. */
+    /** Repeats the evictions of all pods on the worker until no pod is left there. */
     public Activity evictAll(String worker) {
         return every(RETRY, () -> {
             namespace.on(worker).forEach(pod -> namespace.stop(pod, Disruption.Kind.EVICTION));
@@ -90,7 +105,7 @@ public final class Activities {
         });
     }
 
-    /** Asks for all these pods at once, and repeats that for the refused ones. */
+    /** Tries to evict all these pods at once, and repeats the refused evictions every {@code period} seconds. */
     public Activity evict(List<String> pods, int period) {
         List<String> left = new ArrayList<>(pods);
         return every(period, () -> {
@@ -99,7 +114,10 @@ public final class Activities {
         });
     }
 
-    /** Like kubectl, which lists the pods once. A repeated request hits the successor of a pod that someone else has evicted. */
+    /**
+     * Evicts the pods by name, as kubectl does after it has listed them once. If somebody else has evicted a pod
+     * meanwhile, the repeated request hits the recreated pod of the same name.
+     */
     public Activity evictByName(List<String> pods) {
         List<String> left = new ArrayList<>(pods);
         return every(RETRY, () -> {
@@ -110,7 +128,7 @@ public final class Activities {
         });
     }
 
-    /** Like the StatefulSet controller after a change of the template. */
+    /** Simulates the StatefulSet controller after a change of the pod template. */
     public Activity update(WatchedCluster cluster) {
         return update(cluster, "v2");
     }
@@ -136,7 +154,10 @@ public final class Activities {
         return true;
     }
 
-    /** A person creates a maintenance of the worker, drains it if asked to, and deletes the maintenance. A stalled one is cancelled. */
+    /**
+     * Simulates a person who creates a maintenance of the worker, drains the worker if {@code drain} is set, and
+     * deletes the maintenance. If the maintenance stalls, the person skips the drain.
+     */
     public Activity maintain(String worker, boolean drain, int seconds) {
         String name = "patch-" + worker;
         Activity evictions = evictAll(worker);

@@ -4,13 +4,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 
-/** A program or person that acts on a {@link SharedNamespace} once in each second, until it is done. */
+/**
+ * Simulates a program or a person that acts on a {@link SharedNamespace} once per simulated second, until it is done.
+ */
 @FunctionalInterface
 public interface Activity {
     /** Acts for one second, and returns whether it is done. */
     boolean act();
 
-    /** Returns an activity that does this one and then the next. */
+    /** Returns an activity that completes this activity first, and then runs {@code next}. */
     default Activity then(Activity next) {
         List<Activity> left = new ArrayList<>(List.of(this, next));
         return () -> {
@@ -28,7 +30,7 @@ public interface Activity {
         };
     }
 
-    /** Returns an activity that is left out unless the condition holds when its turn comes. */
+    /** Returns an activity that is skipped unless the condition holds at the moment when the activity would begin. */
     static Activity onlyIf(BooleanSupplier condition, Activity activity) {
         return new Activity() {
             private boolean begun;

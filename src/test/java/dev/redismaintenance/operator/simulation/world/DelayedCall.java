@@ -6,9 +6,15 @@ import dev.redismaintenance.operator.drains.Disruption;
 import java.util.Optional;
 import java.util.Set;
 
-/** One call of the webhook for a deletion or a resize. The operator pod that has got it looks at the shard once in each second. */
+/**
+ * Simulates one webhook call for a deletion or a resize, which the operator keeps open during a failover. The operator
+ * pod that has received the call checks the shard once per second.
+ */
 public final class DelayedCall implements Activity {
-    /** The API server's timeout, less the time for the way. */
+    /**
+     * The seconds for which the operator may keep the call open: the API server's timeout, less the time for the
+     * network.
+     */
     public static final int PATIENCE = 8;
 
     private final SharedNamespace namespace;

@@ -10,7 +10,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** What can make a pod needed while it is asked to leave. Each activity ends by itself, with the cluster as it was. */
+/**
+ * Creates events after which the cluster may need a pod that a tool is trying to evict. Each activity ends by itself,
+ * and leaves the cluster as it was.
+ */
 public final class Disturbances {
 
     private final SharedNamespace namespace;
@@ -34,13 +37,15 @@ public final class Disturbances {
         return during(pod, seconds, () -> servers.failSave(pod), () -> servers.freeDisk(pod));
     }
 
-    /** The replica has no copy, as while it waits for {@code repl-diskless-sync-delay}. */
+    /**
+     * Keeps the replica without a copy of its shard, as when its primary waits for {@code repl-diskless-sync-delay}.
+     */
     public Activity delayCopy(String pod, int seconds) {
         InMemoryCluster servers = namespace.clusterOf(pod).servers;
         return during(pod, seconds, () -> servers.cutLink(pod, true), () -> servers.cutLink(pod, false));
     }
 
-    /** Someone deletes the pod, whose server goes on during a {@code preStop} hook. */
+    /** Deletes the pod. Its server keeps running for the given seconds, as during a {@code preStop} hook. */
     public Activity terminate(String pod, int seconds) {
         Runnable begin = () -> Optional.of(pod).filter(namespace.pods::exists).ifPresent(namespace.pods::terminating);
         WatchedCluster cluster = namespace.clusterOf(pod);
@@ -56,12 +61,18 @@ public final class Disturbances {
                 .then(Activity.once(() -> cluster.changedByHand.remove(pod)));
     }
 
-    /** A person takes the Lease as the manual says, and gives it back. */
+    /**
+     * Simulates a person who blocks all maintenances by taking the operator's Lease, as the manual describes, and later
+     * gives the Lease back.
+     */
     public Activity blockMaintenances(int seconds) {
         return Activity.once(() -> lease("alice")).then(Activity.pause(seconds)).then(Activity.once(() -> lease("")));
     }
 
-    /** A person promotes the replica. It ends when the replica owns the slots, or at once if it cannot take over. */
+    /**
+     * Simulates a person who promotes the replica. The activity ends when the replica owns the slots, or at once if the
+     * replica cannot take over.
+     */
     public Activity failOver(String pod) {
         WatchedCluster cluster = namespace.clusterOf(pod);
         Activity ask = Activity.once(() -> {

@@ -26,8 +26,9 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * What one operator process knows of Kubernetes from its informers: the pods and workers as they were some seconds ago. As in production, a
- * pod that the process has written or read itself is newer, and a list of NodeMaintenances gets only its own writes.
+ * Simulates the informer caches of one operator process, which show the pods and workers as they were some seconds ago.
+ * As in production, the process sees a newer version of a pod that it has written or read directly. The cached list of
+ * NodeMaintenances reflects only the process's own writes.
  */
 final class LaggingCache implements DrainInput {
 
@@ -56,7 +57,7 @@ final class LaggingCache implements DrainInput {
         lag = seconds;
     }
 
-    /** Receives the events that are old enough. A process that does not run receives none. */
+    /** Applies the changes whose lag has passed to the cache. A process that is frozen or dead receives no changes. */
     void receive() {
         if (lag == 0) {
             pending.clear();
@@ -85,7 +86,7 @@ final class LaggingCache implements DrainInput {
         return namespace.world.clock().instant();
     }
 
-    /** Returns the API as the process uses it. */
+    /** Returns a view of the Kubernetes API whose reads go through this cache. */
     Kubernetes before(Kubernetes api) {
         return (Kubernetes) Proxy.newProxyInstance(
                 Kubernetes.class.getClassLoader(), new Class<?>[] {Kubernetes.class}, (proxy, method, arguments) -> {

@@ -18,7 +18,13 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** The operator's pods in a {@link SharedNamespace}, and the API server's calls of their webhook. A pod that dies is replaced. */
+/**
+ * Simulates the operator's pods in a {@link SharedNamespace}, and the API server's calls of their webhook. A pod that
+ * dies is replaced.
+ *
+ * <p>There are two webhook configurations. The first is the main webhook. The second fails closed, and selects only the
+ * pods that must not stop while no operator pod answers.
+ */
 public final class OperatorPods {
 
     public static final Optional<String> FAILED = Optional.of("failed calling webhook");
@@ -48,7 +54,10 @@ public final class OperatorPods {
         replicas = count;
     }
 
-    /** Each process from now on gets the next counter, which says at which call it dies. */
+    /**
+     * Gives each new operator process a counter from this supplier. The counter decides after which external call the
+     * process dies.
+     */
     void lives(Supplier<CallCounter> counters) {
         lives = counters;
     }
@@ -61,26 +70,36 @@ public final class OperatorPods {
         return reports;
     }
 
-    /** Later processes count an eviction for this time, instead of the chart's default. */
+    /**
+     * Sets how long an eviction request stays valid if nobody repeats it, in place of the chart's default. Only
+     * processes that start later use the new value.
+     */
     public void requestFor(Duration time) {
         requestFor = time;
     }
 
     /**
-     * From now on the first webhook has the chart's policy Ignore, and calls also fail on their way. A failed call for a pod that is
-     * not held yet is outside the guarantee, so it counts as a refusal.
+     * Gives the main webhook the chart's {@code failurePolicy: Ignore}, and lets a call fail whenever {@code fails}
+     * says so. The operator guarantees nothing for a pod that it does not hold yet, so the simulation treats a failed
+     * call for such a pod as a refusal.
      */
     public void failOpen(BooleanSupplier fails) {
         failsOpen = true;
         callFails = fails;
     }
 
-    /** Says for which pods a failed call is within the guarantee, so that the second configuration alone decides. */
+    /**
+     * Sets which pods the operator must protect even if a call of the main webhook fails. For these pods, the
+     * fail-closed configuration alone decides after a failed call.
+     */
     public void guarantee(Predicate<String> pods) {
         guaranteed = pods;
     }
 
-    /** Ends all processes, and starts none until this is undone. The second configuration stays as it is. */
+    /**
+     * With true, ends all operator processes, and starts no new process until a call with false. The fail-closed
+     * webhook configuration stays as it is.
+     */
     public void down(boolean isSo) {
         down = isSo;
         running.removeIf(process -> isSo);
@@ -95,7 +114,7 @@ public final class OperatorPods {
         return all().get(index);
     }
 
-    /** Ends the process without a last word. Another one starts. */
+    /** Kills the process without an orderly shutdown. A new process replaces it. */
     public void kill(int index) {
         all();
         running.remove(index);
@@ -108,7 +127,7 @@ public final class OperatorPods {
         return List.copyOf(running);
     }
 
-    /** Runs at the end of each second. */
+    /** Removes the dead processes, so that new processes start. This runs at the end of each simulated second. */
     void replaceDead() {
         if (failsOpen) {
             Set<String> asked = namespace.pods.all().stream()
@@ -128,7 +147,9 @@ public final class OperatorPods {
         }
     }
 
-    /** Returns how often the first webhook has failed within the guarantee. */
+    /**
+     * Returns how often a call of the main webhook has failed, so that the fail-closed configuration alone has decided.
+     */
     public int decidedBySecondConfiguration() {
         return decidedBySecond;
     }
@@ -137,7 +158,10 @@ public final class OperatorPods {
         return failingClosed;
     }
 
-    /** Returns the API server's refusal of a request. It calls both webhooks, and any refusal counts. */
+    /**
+     * Returns the API server's refusal of a request, or empty if the request passes. The API server calls the webhooks
+     * of both configurations, and a refusal by either webhook counts.
+     */
     Optional<String> refusal(Disruption request) {
         if (!failsOpen) {
             return call(request).orElse(FAILED);
@@ -152,7 +176,10 @@ public final class OperatorPods {
         return first.orElse(Optional.empty()).or(() -> second);
     }
 
-    /** The operator needs a moment to select a pod whose first request it has recorded: here its caches' lag, and one check. */
+    /**
+     * Returns whether the operator has had enough time to add the pod to the fail-closed configuration. That takes the
+     * lag of the operator's caches plus one periodic check, counted from the first recorded request.
+     */
     private boolean isHeld(String name) {
         Instant now = namespace.world.clock().instant();
         Optional<PodFacts> held =

@@ -35,10 +35,15 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** One life of an operator pod in a {@link SharedNamespace}, wired as in production: its parts share a memory and die together. */
+/**
+ * Simulates one operator process in a {@link SharedNamespace}, from its start until its death. Its components are wired
+ * as in production: they share their in-memory state, and die together.
+ */
 public final class OperatorProcess {
 
-    /** Half of the chart's timeout. No simulated time passes during a call. */
+    /**
+     * The time that the webhook has for an answer: half of the chart's timeout. No simulated time passes during a call.
+     */
     private static final Duration PATIENCE = Duration.ofMillis(1500);
 
     private final SharedNamespace namespace;
@@ -54,11 +59,16 @@ public final class OperatorProcess {
     private Optional<ProtectionMonitor> monitor = Optional.empty();
     private boolean frozen;
 
-    /** @param requestFor how long an eviction counts that nobody repeats */
+    /**
+     * Starts the process.
+     *
+     * @param requestFor how long an eviction request stays valid if nobody repeats it
+     */
     OperatorProcess(SharedNamespace namespace, CallCounter counter, Duration requestFor) {
         this.namespace = namespace;
         this.counter = counter;
-        // the last call throws instead of parking its thread; no catch or finally block gets a call through afterwards
+        // After bury(), the call at which the process dies throws instead of parking its thread. The counter also stops
+        // all later calls, including those from catch and finally blocks.
         counter.bury();
         Clock clock = namespace.world.clock();
         cache = new LaggingCache(namespace);
@@ -91,7 +101,7 @@ public final class OperatorProcess {
                 (request, patience) -> CompletableFuture.completedFuture(answerAtOnce(request)));
     }
 
-    /** The call for a scale-down is too short for a second look. */
+    /** Answers after a single check of the shard. The webhook call for a scale-down is too short for a second check. */
     private AdmissionResponse answerAtOnce(Disruption request) {
         return lookNow(request, true) instanceof DeletionCheck.Result.Decided decided
                 ? decided.response()
@@ -113,7 +123,7 @@ public final class OperatorProcess {
         }
     }
 
-    /** Looks once at a request that the webhook delays, and returns empty unless the process runs. */
+    /** Checks once whether the webhook can answer a delayed request. Returns empty if the process is frozen or dead. */
     Optional<DeletionCheck.Result> look(Disruption request, boolean last) {
         List<DeletionCheck.Result> found = new ArrayList<>();
         whileRunning(() -> found.add(lookNow(request, last)));
@@ -125,13 +135,16 @@ public final class OperatorProcess {
         namespace.moves.afterGroup();
     }
 
-    /** Its informers report each change so many seconds late from now on. */
+    /** From now on, the informers of this process report each change the given seconds late. */
     public void lag(int seconds) {
         cache.lag(seconds);
         cache.receive();
     }
 
-    /** A frozen process does nothing and answers no call, but stays behind its Service. */
+    /**
+     * Freezes or thaws the process. A frozen process does nothing and answers no call, but remains an endpoint of its
+     * Service.
+     */
     public void freeze(boolean isSo) {
         frozen = isSo;
     }

@@ -5,17 +5,23 @@ import dev.redismaintenance.cluster.SlotRanges;
 import dev.redismaintenance.memory.InMemoryCluster;
 import java.util.List;
 
-/** What the owner of a cluster does with {@code valkey-cli --cluster}, without a look at the operator. */
+/**
+ * Simulates what the owner of a cluster does with {@code valkey-cli --cluster}. The owner pays no attention to the
+ * operator.
+ */
 public record Owner(WatchedCluster cluster) {
 
-    /** {@code add-node}: the empty server of this pod becomes a member without slots. It ends when all nodes know it. */
+    /**
+     * Simulates {@code add-node}: the empty server of this pod becomes a member without slots. The activity ends when
+     * all nodes know the new member.
+     */
     public Activity addNode(String pod) {
         InMemoryCluster servers = cluster.servers;
         return Activity.once(() -> servers.personMeets(primaries().get(0), servers.ip(pod)))
                 .then(Activity.pause(2));
     }
 
-    /** {@code del-node}. It is refused for a node with slots. */
+    /** Simulates {@code del-node}, which refuses to remove a node that owns slots. */
     public void delNode(String pod) {
         if (cluster.ownsSlots(pod)) {
             throw new IllegalArgumentException(pod + " is not empty");
@@ -24,13 +30,16 @@ public record Owner(WatchedCluster cluster) {
         cluster.servers.personDeletesNode(pod);
     }
 
-    /** {@code CLUSTER REPLICATE}. */
+    /** Simulates {@code CLUSTER REPLICATE} on the pod. */
     public void replicate(String pod, String primary) {
         cluster.disturb();
         cluster.servers.personReplicates(pod, primary);
     }
 
-    /** {@code rebalance --cluster-use-empty-primaries}. Returns the empty primaries that have got slots. */
+    /**
+     * Simulates {@code rebalance --cluster-use-empty-primaries}, and returns the formerly empty primaries that have
+     * received slots.
+     */
     public List<String> rebalance() {
         InMemoryCluster servers = cluster.servers;
         List<String> givers = primaries();

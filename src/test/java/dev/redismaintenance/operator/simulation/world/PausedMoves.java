@@ -9,7 +9,10 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/** Runs work on slots, and can keep migrations from advancing. Only one thread runs at a time, so a run is the same every time. */
+/**
+ * Runs the operator's background work on slots, and lets a test pause slot migrations. Only one thread runs at a time,
+ * so every run of a test behaves the same.
+ */
 public final class PausedMoves implements Executor {
     private final Semaphore yielded = new Semaphore(0);
     private final List<Semaphore> waiting = new ArrayList<>();
@@ -22,7 +25,7 @@ public final class PausedMoves implements Executor {
         paused = true;
     }
 
-    /** Completes the stopped migrations, and throws what they have thrown. */
+    /** Lets the paused migrations finish, and rethrows their exceptions. */
     public void resume() {
         paused = false;
         startQueued();
@@ -43,7 +46,10 @@ public final class PausedMoves implements Executor {
         }
     }
 
-    /** Runs each new task until it ends or pauses. That cannot happen in {@link #execute}, whose caller holds a lock that tasks need. */
+    /**
+     * Runs each new task until the task ends or pauses. {@link #execute} cannot run the tasks, because its caller holds
+     * a lock that the tasks need.
+     */
     void startQueued() {
         while (!queued.isEmpty()) {
             startThread(queued.remove(0));

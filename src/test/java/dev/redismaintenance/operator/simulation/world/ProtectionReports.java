@@ -28,10 +28,16 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** The ProtectedClusters of a {@link SharedNamespace}, with the monitors that write them. A test sets what a dry-run eviction meets. */
+/**
+ * Stores the ProtectedCluster resources of a {@link SharedNamespace} in memory, and runs the monitors that write them.
+ * A test can set the answer that the operator's dry-run eviction gets.
+ */
 public final class ProtectionReports implements ProtectionApi {
     public final Set<String> notAnnotated = new HashSet<>();
-    /** Those of {@link #notAnnotated} that do not say false. */
+    /**
+     * The StatefulSets of {@link #notAnnotated} whose annotation {@code automatic} was removed, rather than set to
+     * false.
+     */
     public final Set<String> annotationRemoved = new HashSet<>();
 
     public final Set<String> inherited = new HashSet<>();
@@ -99,7 +105,7 @@ public final class ProtectionReports implements ProtectionApi {
         return this;
     }
 
-    /** Returns the reporter of one more operator pod. */
+    /** Returns the {@link MissedHandovers} of one more operator pod. */
     public MissedHandovers missedHandovers(Runnable counter) {
         LaggingCache pods = new LaggingCache(namespace);
         pods.receive();

@@ -17,8 +17,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The pods that may go down at any moment, as a person reads it from the status of all maintenances. Maintenances with overridden checks
- * do not count.
+ * Derives from the statuses of all maintenances, as a user would, which pods may go down at any moment. A maintenance
+ * with overridden safety checks does not count.
  */
 public final class ReleasedPods {
     private ReleasedPods() {}
@@ -36,7 +36,11 @@ public final class ReleasedPods {
                 .toList();
     }
 
-    /** The status of a pod that has left its worker says nothing about the pods that remain. The worker's own status does. */
+    /**
+     * Returns whether the maintenance's pod has moved away and serves on another worker. The status of that maintenance
+     * then says nothing about the pods that remain on the first worker. Only the status of the worker's own maintenance
+     * does.
+     */
     private static boolean servesElsewhere(World world, NodeMaintenance m) {
         return hasLeft(world, m)
                 && ConditionList.find(m, ConditionType.Closed)
@@ -44,7 +48,10 @@ public final class ReleasedPods {
                         .isPresent();
     }
 
-    /** Returns whether the pod of a worker's maintenance is really not on that worker. */
+    /**
+     * Returns whether this pod maintenance belongs to the maintenance of a worker, and its pod is no longer on that
+     * worker.
+     */
     static boolean hasLeft(World world, NodeMaintenance m) {
         Optional<String> worker = Optional.ofNullable(m.getSpec().getPodName())
                 .flatMap(world.pods::find)
@@ -63,7 +70,10 @@ public final class ReleasedPods {
                         .isPresent();
     }
 
-    /** Returns the worker that the maintenance names, or on which its pod was when it began. */
+    /**
+     * Returns the worker that the maintenance names, or else the worker on which its pod ran when the maintenance
+     * began.
+     */
     private static String machine(World world, NodeMaintenance m) {
         return Intent.hasNodeName(m)
                 ? m.getSpec().getNodeName()

@@ -10,18 +10,21 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
- * Searches all orders of safe steps for one after which a machine may go down. The rules are independent of the planner: a replica takes
- * over its shard; a primary gives all its slots to another one; a pod that owns no slot, and is not the only copy of its shard, moves to
- * another machine. A spare stays where it is, because the operator evicts only the pods of shards.
+ * Finds out by exhaustive search whether any sequence of safe steps lets a worker go down. The search shares no code
+ * with the planner, and knows three steps. A replica takes over its shard. A primary gives all its slots to another
+ * primary. A pod moves to another worker if it owns no slot and is not the only copy of its shard. A spare node never
+ * moves, because the operator evicts only the pods of shards.
  */
 public final class SafeOrder {
     private final int count;
     private final List<Boolean> bound;
 
     /**
-     * @param shards each pod's primary; a primary has its own number
-     * @param owns   whether each pod owns slots
-     * @param here   whether each pod is on the machine
+     * One state of the search. Each list has one entry for each pod.
+     *
+     * @param shards the index of each pod's primary; a primary has its own index
+     * @param owns whether each pod owns slots
+     * @param here whether each pod is on the worker that is to go down
      */
     private record State(List<Integer> shards, List<Boolean> owns, List<Boolean> here) {}
 
@@ -30,7 +33,12 @@ public final class SafeOrder {
         this.bound = bound;
     }
 
-    /** @param bound pods that can run on no other machine */
+    /**
+     * Returns whether safe steps can free the worker of all slots.
+     *
+     * @param there the pods on the worker
+     * @param bound the pods that cannot run on any other worker
+     */
     public static boolean exists(Topology topology, List<String> there, Set<String> bound) {
         List<String> pods = topology.pods();
         List<Integer> shards = pods.stream()

@@ -42,9 +42,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Runs a {@link World} as production does: whole operator processes, which learn of work only through resources and the webhook's requests.
- * Its clusters share the workers, the Lease and the API. In each second the activities act, each process runs one pass for each worker and cluster, and
- * the servers advance. The rules of {@link WatchedCluster} and {@link WaitCircles} are checked after each of these steps, and whenever a pod stops.
+ * Simulates a namespace with Redis clusters and whole operator processes, on top of a {@link World}. As in production,
+ * the processes learn of work only through resources and the webhook's requests. The clusters share the workers, the
+ * Lease and the Kubernetes API.
+ *
+ * <p>Each simulated second has three steps. First the activities act. Then each process runs one reconciliation pass
+ * for each worker and each cluster. Finally the servers advance. The rules of {@link WatchedCluster} and
+ * {@link WaitCircles} are checked after each step. Whenever a pod stops, its cluster must be able to do without the
+ * pod.
  */
 public final class SharedNamespace {
     /** The names of the clusters and their StatefulSets, in order. */
@@ -70,7 +75,11 @@ public final class SharedNamespace {
 
     private final WaitCircles circles = new WaitCircles();
     private final List<LoopListener> listeners = new ArrayList<>();
-    /** A pod can start on an uncordoned worker that is Ready. The operator has one turn to notice that, after the lag of its cache. */
+    /**
+     * Counts for each pod the seconds in which the operator could have seen the pod on a worker. A pod can start on an
+     * uncordoned worker whose maintenance is already Ready. The operator gets the lag of its cache plus one second to
+     * notice the new pod.
+     */
     private Map<String, Integer> turnsOnWorker = Map.of();
 
     private boolean control;
@@ -121,7 +130,10 @@ public final class SharedNamespace {
         clusters.add(new WatchedCluster(name, topology, servers, pods));
     }
 
-    /** Returns a cluster with a replica for each shard. Each pair has the numbers of the workers of a primary and of its replica. */
+    /**
+     * Returns a cluster with one replica for each shard. The arguments are pairs of worker numbers, one pair for each
+     * shard: first the worker of the primary, then the worker of the replica.
+     */
     public static Topology pairs(int... workers) {
         int shards = workers.length / 2;
         Topology topology = Topology.of(shards, 1, 0);
@@ -165,7 +177,7 @@ public final class SharedNamespace {
         }
     }
 
-    /** Gives the worker the taint of a spot instance's notice. */
+    /** Gives the worker the taint that announces the termination of a spot instance. */
     public void spotNotice(String worker) {
         noticed.add(worker);
         taintWithDeadline(worker, true);
@@ -176,7 +188,7 @@ public final class SharedNamespace {
         control = true;
     }
 
-    /** From now on this runs after each step, in place of the rules of {@link WatchedCluster}. */
+    /** Runs the given checks after each step from now on, in place of the rules of {@link WatchedCluster}. */
     public void checkWith(Runnable checks) {
         otherChecks = Optional.of(checks);
     }
@@ -185,34 +197,40 @@ public final class SharedNamespace {
         return !control && otherChecks.isEmpty();
     }
 
-    /** The listener gets each request that is no dry run, with the API server's refusal. */
+    /** Reports each request that is not a dry run to the listener, together with the API server's refusal, if any. */
     public void onAnswer(BiConsumer<Disruption, Optional<String>> listener) {
         answers = listener;
     }
 
-    /** Returns the webhook's latest refusal for each pod since the last call. */
+    /** Returns the webhook's latest refusal for each pod, and forgets these refusals. */
     public Map<String, String> takeRefusals() {
         Map<String, String> latest = new TreeMap<>(refusals);
         refusals.clear();
         return latest;
     }
 
-    /** The successors of this pod are scheduled, and their servers exit at once. */
+    /** After the pod is evicted, its replacement is scheduled, but the server of the replacement exits at once. */
     public void neverStarts(String pod) {
         defects.put(pod, servers -> servers.kill(pod));
     }
 
-    /** The successors of this pod are ready and cannot replicate, as after an update that adds a password. */
+    /**
+     * After the pod is evicted, its replacement becomes ready but cannot replicate, as after an update that adds a
+     * password.
+     */
     public void neverReplicates(String pod) {
         defects.put(pod, servers -> servers.cutLink(pod, true));
     }
 
-    /** Each operator from now on gets the next counter, which says at which call it dies. */
+    /**
+     * Gives each new operator process a counter from this supplier. The counter decides after which external call the
+     * process dies.
+     */
     public void lives(Supplier<CallCounter> counters) {
         operators.lives(counters);
     }
 
-    /** Sets or removes the annotation of all StatefulSets. */
+    /** Sets or removes the annotation {@code automatic} on all StatefulSets. */
     public void protect(boolean isSo) {
         annotated = isSo;
     }
@@ -261,7 +279,10 @@ public final class SharedNamespace {
         return pods.scheduler().evictions().contains(pod);
     }
 
-    /** Returns the API server's refusal of a request. Only a deletion shows the pod to the webhook. */
+    /**
+     * Returns the API server's refusal of a request, or empty if the request passes. The webhook sees the pod's label
+     * {@code drainable} only in a deletion, because an eviction request does not contain the pod.
+     */
     Optional<String> refusal(String pod, Disruption.Kind kind, boolean dryRun) {
         boolean drainable = kind == Disruption.Kind.CONTROLLER_DELETION && isDrainable(pod);
         Disruption request =
@@ -287,7 +308,10 @@ public final class SharedNamespace {
         return refusal.isEmpty();
     }
 
-    /** Stops the pod if the webhook lets it go, and returns whether it has. The test fails if a running pod is still needed. */
+    /**
+     * Stops the pod if the webhook allows it, and returns whether the pod was stopped. The test fails if the cluster
+     * still needs the pod's running server.
+     */
     public boolean stop(String pod, Disruption.Kind kind) {
         WatchedCluster cluster = clusterOf(pod);
         if (pods.isTerminating(pod)
@@ -338,9 +362,14 @@ public final class SharedNamespace {
         second(true);
     }
 
-    /** @param withPasses false leaves out the passes, which take most of the time. Requests are still answered and noted */
+    /**
+     * Simulates one second.
+     *
+     * @param withPasses false skips the operator's reconciliation passes, which take most of the running time. The
+     *     webhook still answers and records requests.
+     */
     public void second(boolean withPasses) {
-        // an activity may start another
+        // The list is copied, because an activity may start another activity.
         List.copyOf(activities).stream().filter(Activity::act).toList().forEach(activities::remove);
         check();
         if (!control) {
@@ -395,7 +424,7 @@ public final class SharedNamespace {
         within(seconds, "all activities end", activities::isEmpty);
     }
 
-    /** Waits until all has ended, and fails if anything is left behind. */
+    /** Waits until all activities and maintenances have ended, and fails if the operator has left anything behind. */
     public void finish(int seconds) {
         finishActivities(seconds);
         within(
@@ -421,7 +450,7 @@ public final class SharedNamespace {
     }
 
     private void checkClusters() {
-        // an update may replace a pod whose server is down, whatever it owns
+        // A rolling update may replace a pod whose server is down, even if that server owns slots.
         Set<String> released = new HashSet<>(pods.all().stream()
                 .filter(pod -> pod.leave().released()
                         && !(isUpdated(pod) && !clusterOf(pod.name()).servers.up(pod.name())))

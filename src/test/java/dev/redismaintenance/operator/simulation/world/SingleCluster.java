@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 
-/** Sends requests one by one to a {@link SharedNamespace} with one cluster, for tests that look at each answer. */
+/** Wraps a {@link SharedNamespace} with one cluster, for tests that send requests one by one and check each answer. */
 public final class SingleCluster {
 
     public static final Duration REQUEST_FOR = Duration.ofSeconds(60);
@@ -22,7 +22,7 @@ public final class SingleCluster {
     public final World world;
     public final SharedNamespace namespace;
     public final Set<String> scaledDown;
-    /** Every change of a shard's primary, as the pod that has taken over. */
+    /** The pods that have taken over as the primary of a shard, with one entry for each change of a primary. */
     public final List<String> promotions = new ArrayList<>();
 
     private Set<String> primaries;
@@ -62,7 +62,10 @@ public final class SingleCluster {
         return namespace.refusal(pod, kind, dryRun);
     }
 
-    /** Repeats a request for three minutes, and returns the last refusal. It returns empty as soon as the pod may go. */
+    /**
+     * Repeats a request for three minutes, and returns the last refusal. Returns empty as soon as the webhook allows
+     * the pod to stop.
+     */
     public Optional<String> insist(String pod, Disruption.Kind kind) {
         Optional<String> refusal = ask(pod, kind, false);
         for (int i = 0; i < 36 && refusal.isPresent(); i++) {
@@ -76,7 +79,7 @@ public final class SingleCluster {
         return insist(pod, Disruption.Kind.EVICTION);
     }
 
-    /** Returns the refusal, or evicts the pod. The test fails if the cluster still needs it. */
+    /** Evicts the pod, or returns the webhook's refusal. The test fails if the cluster still needs the evicted pod. */
     public Optional<String> evict(String pod) {
         Optional<String> refusal = ask(pod, Disruption.Kind.EVICTION, false);
         if (refusal.isEmpty()) {

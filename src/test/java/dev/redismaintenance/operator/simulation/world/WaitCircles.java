@@ -16,13 +16,19 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Fails the test if maintenances wait for each other in a circle. It reads what each one says that it waits for, as a person would. */
+/**
+ * Fails the test if maintenances wait for each other in a circle. This class reads from the message of each maintenance
+ * what that maintenance waits for, as a user would.
+ */
 final class WaitCircles {
     private static final Pattern MAINTENANCE =
             Pattern.compile("(?:waiting for|after|stays until|has left for|\\),) NodeMaintenance ([a-z0-9-]+)");
     private static final Pattern CLOSED_POD =
             Pattern.compile("waiting for ([a-z0-9-]+), which cannot take over [^:]*: it is in maintenance");
-    /** They are planned by different passes, so a circle counts once each of them has been planned again. */
+    /**
+     * A circle counts only after each of its maintenances has been planned this many more times. Different
+     * reconciliation passes plan the maintenances, so one of the messages may be outdated.
+     */
     private static final int PASSES = 3;
 
     private final Map<String, Integer> passesInCircle = new HashMap<>();

@@ -20,7 +20,10 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** One cluster of a {@link SharedNamespace}, with what the operator has asked of its servers and the rules that it has to keep. */
+/**
+ * Watches one cluster of a {@link SharedNamespace}. This class records the operator's commands to the servers, and
+ * checks that the operator keeps the cluster safe.
+ */
 public final class WatchedCluster {
     public final String name;
     public final Topology topology;
@@ -32,17 +35,23 @@ public final class WatchedCluster {
     private final List<Handover> handovers = new ArrayList<>();
     private final Map<String, String> firstSettings;
 
-    /** The pods that have been released without a break since before the failure, which may make them needed again. */
+    /**
+     * The pods that were already released when a failure happened, and have stayed released since. The failure may have
+     * made the cluster need these pods again, which is not the operator's fault.
+     */
     private final Set<String> releasedBeforeFailure = new HashSet<>();
 
-    /** The pods that a person has deleted or asked to take over, until they have restarted or that failover has ended. */
+    /**
+     * The pods that a person has deleted or promoted. A pod stays in this set until it has restarted, or until its
+     * failover has ended.
+     */
     final Set<String> changedByHand = new HashSet<>();
 
     private Set<String> released = Set.of();
     private boolean failed;
     private boolean slotsMoved;
 
-    /** A request for a failover. The UIDs tell a pod from its successor. */
+    /** A failover that the operator has requested. The UIDs distinguish a pod from a later pod of the same name. */
     public record Handover(String from, String fromUid, String to, String toUid) {}
 
     WatchedCluster(String name, Topology topology, InMemoryCluster servers, Pods pods) {
@@ -74,7 +83,10 @@ public final class WatchedCluster {
         return Stream.concat(first.stream(), added.stream()).toList();
     }
 
-    /** Adds the pod with the next ordinal, and returns its name. Its server is empty and alone. */
+    /**
+     * Adds the pod with the next ordinal, and returns its name. The pod's server is empty and has not joined the
+     * cluster.
+     */
     public String addPod(String worker) {
         String pod = name + "-" + pods().size();
         pods.create(name, pod, worker);
@@ -100,7 +112,10 @@ public final class WatchedCluster {
         servers.kill(pod);
     }
 
-    /** Announces an event that may make released pods needed again. Their labels may then lag, but no such pod may stop. */
+    /**
+     * Tells the checks about an event after which the cluster may need released pods again. These pods may then keep
+     * their label {@code drainable} for a while, but a needed pod must still not stop.
+     */
     public void disturb() {
         failed = true;
         releasedBeforeFailure.addAll(released);
@@ -125,7 +140,11 @@ public final class WatchedCluster {
                 () -> pod + " stops with the last copy that would stay\n" + servers.placement());
     }
 
-    /** @param releasedPods the pods of the namespace that may stop at any moment */
+    /**
+     * Checks the invariants of the servers, and that the cluster needs no released pod.
+     *
+     * @param releasedPods the pods of the namespace that may stop at any moment
+     */
     void check(Set<String> releasedPods) {
         released = pods().stream().filter(releasedPods::contains).collect(Collectors.toSet());
         releasedBeforeFailure.addAll(changedByHand);
@@ -137,13 +156,16 @@ public final class WatchedCluster {
         if (!topology.shards().isEmpty()) {
             servers.assertInvariants(answeredFor);
         }
-        // each shard has a copy outside the released workers if they have neither its primary nor its last replica
+        // A shard keeps a copy outside the released workers if neither its primary nor its last replica is released.
         List<String> needed = answeredFor.stream().filter(pods::needed).toList();
         assertEquals(List.of(), needed, () -> "released pods are needed\n" + servers.placement());
         assertEquals(0, servers.lostFailovers(), () -> "two failovers were requested at a time: " + handovers);
     }
 
-    /** The roles within a shard may differ, because they follow the pods that have moved to other workers. */
+    /**
+     * Checks that the settings and the shards are as they were at the start. The roles within a shard may differ,
+     * because the operator adapts the roles when pods have moved to other workers.
+     */
     void assertRestored() {
         assertEquals(firstSettings, settings());
         int count = topology.shards().size();

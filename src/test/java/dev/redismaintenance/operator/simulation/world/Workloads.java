@@ -30,8 +30,9 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The StatefulSets of a {@link SharedNamespace}, with their controller and the kubelets. Pods and StatefulSets are described as Kubernetes
- * objects, and read as the operator reads them. Unlike Kubernetes, it recreates a pod of an ordered set without waiting for the lower ones.
+ * Simulates the StatefulSets of a {@link SharedNamespace}, their controller and the kubelets. Pods and StatefulSets are
+ * built as Kubernetes objects, and are read as the operator reads them. Unlike Kubernetes, this controller recreates a
+ * pod of an {@code OrderedReady} StatefulSet without waiting for the pods with lower ordinals.
  */
 public final class Workloads {
     private final SharedNamespace namespace;
@@ -39,7 +40,10 @@ public final class Workloads {
     private final Map<String, StatefulSet> setsByPod = new HashMap<>();
     private final Map<String, Template> templatesByUid = new HashMap<>();
     private final Map<String, Crash> crashing = new TreeMap<>();
-    /** The last value of each Secret. A pod whose Secret is gone would not start, with or without the operator. */
+    /**
+     * The last password in each Secret, which is kept after the Secret is deleted. The simulation ignores that a pod
+     * cannot start without its Secret, because that happens with or without the operator.
+     */
     private final Map<String, String> passwords = new HashMap<>();
 
     private final Set<String> startedUids = new HashSet<>();
@@ -49,13 +53,17 @@ public final class Workloads {
     /**
      * A version of a pod template.
      *
-     * @param secret has the server's password
-     * @param cures its servers start although those of other templates crash
+     * @param secret the name of the Secret with the server's password
+     * @param cures whether the servers of this template start even if they crash with other templates
      */
     public record Template(String revision, boolean sidecar, Optional<String> secret, boolean cures) {
         public static final Template PLAIN = new Template("v1", false, Optional.empty(), false);
 
-        /** A revision is a hash of its template, so two updates with a rollback between them can differ in it. */
+        /**
+         * Returns the template of the next update. In Kubernetes, a revision is a hash of its template. The revision
+         * here therefore names what has changed, so that two different updates with a rollback between them get
+         * different revisions.
+         */
         public Template next(Optional<String> newSecret, boolean cure) {
             String change = (cure ? "c" : "") + (newSecret.equals(secret) ? "" : "s");
             return new Template(revision + "+" + change, sidecar, newSecret, cure);
@@ -69,7 +77,7 @@ public final class Workloads {
         CONTAINER_RESTARTS,
         /** A script keeps the container running. */
         CONTAINER_STAYS,
-        /** The same after the server has served, in a container with an emptyDir. */
+        /** A script keeps the container running. The server has served before, and has its data in an emptyDir. */
         CONTAINER_STAYS_WITH_DATA;
 
         boolean keepsRunning() {
@@ -81,7 +89,7 @@ public final class Workloads {
         }
     }
 
-    /** One StatefulSet. Its pods have the name of their cluster, whatever its own is. */
+    /** One simulated StatefulSet. Its pods are named after their cluster, even if the StatefulSet has another name. */
     public final class StatefulSet {
         public final String name;
         public final Template first;
@@ -145,7 +153,7 @@ public final class Workloads {
             namespace.pods.delete(lowerReplicas());
         }
 
-        /** Lowers {@code replicas} by one, and returns the pod that is to go. */
+        /** Lowers {@code replicas} by one, and returns the pod that the controller has to remove. */
         public String lowerReplicas() {
             String pod = cluster + "-" + (rules.first() + rules.replicas() - 1);
             resize(-1);
@@ -153,7 +161,10 @@ public final class Workloads {
             return pod;
         }
 
-        /** Asks once as the controller does for a pod beyond {@code replicas}, and returns whether the pod may be removed. */
+        /**
+         * Asks the webhook once to delete a pod beyond {@code replicas}, as the controller does. Returns whether the
+         * pod may be removed.
+         */
         public boolean mayRemove(String pod) {
             return !namespace.pods.exists(pod)
                     || namespace.pods.isTerminating(pod)
@@ -230,8 +241,8 @@ public final class Workloads {
     /**
      * Adds a StatefulSet with a typo in its arguments: no server has ever run, and no pod has a volume.
      *
-     * @param cluster has the topology {@code Topology.of(0, 0, 0)}
-     * @param workers has the worker of each pod
+     * @param cluster a cluster with the topology {@code Topology.of(0, 0, 0)}
+     * @param workers the worker of each pod
      */
     public StatefulSet addNeverStarted(WatchedCluster cluster, List<String> workers) {
         StatefulSet set = add(cluster, Template.PLAIN);
@@ -247,13 +258,13 @@ public final class Workloads {
         return sets.values().stream().allMatch(StatefulSet::isComplete);
     }
 
-    /** The server ends now, and at each start until a template or a person cures it. */
+    /** Crashes the server now and at each later start, until a new template or a person fixes the cause. */
     public void crash(String pod, Crash how) {
         crashing.put(pod, how);
         run(namespace.pods.find(pod).orElseThrow());
     }
 
-    /** Returns whether the server was crashing. */
+    /** Fixes the cause of the server's crashes, and returns whether the server was crashing. */
     public boolean repair(String name) {
         PodFacts pod = namespace.pods.find(name).orElseThrow();
         boolean crashed = crashOf(pod).isPresent();
@@ -307,7 +318,10 @@ public final class Workloads {
                 .filter(how -> !template(pod).cures());
     }
 
-    /** A server reads its password when it starts. */
+    /**
+     * Gives a newly started server the password of its template, and kills the server if it is set to crash. A server
+     * reads its password only when it starts.
+     */
     private void run(PodFacts pod) {
         WatchedCluster cluster = namespace.clusterOf(pod.name());
         if (pod.ip().isPresent() && startedUids.add(pod.uid())) {
@@ -333,7 +347,8 @@ public final class Workloads {
         boolean scheduled = pod.ip().isPresent();
         boolean runs = pod.running()
                 || (scheduled && crashOf(pod).filter(Crash::keepsRunning).isPresent());
-        // a server that crashes at its start is never ready, although it runs here until the next second
+        // A server that crashes at its start must never look ready, although the simulation kills it only in the next
+        // second.
         boolean ready = pod.ready() && crashOf(pod).isEmpty();
         PodFacts read = containers.computeIfAbsent(
                 List.of(template, scheduled, runs, ready), key -> read(template, scheduled, runs, ready));
