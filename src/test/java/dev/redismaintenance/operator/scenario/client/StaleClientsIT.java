@@ -30,7 +30,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.exceptions.JedisRedirectionException;
 
-/** Clients that keep their old slot map are named. The operator runs at the pace of production. */
+/**
+ * Tests that the operator names the clients that keep using an outdated slot map. The operator runs with its production
+ * timings.
+ */
 class StaleClientsIT {
     private static final String NAME = "patch";
 

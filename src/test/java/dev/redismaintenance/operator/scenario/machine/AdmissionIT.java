@@ -20,7 +20,10 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** A quota and an admission policy stand in the way of the maintenance of a worker with two pods, on real servers. */
+/**
+ * Tests the maintenance of a worker with two pods when a quota or an admission policy refuses the operator's writes.
+ * The servers are real.
+ */
 class AdmissionIT {
     private static final String NAME = "worker";
     private static final ExtraMetadata TEAM =

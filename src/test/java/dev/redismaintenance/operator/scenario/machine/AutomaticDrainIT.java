@@ -35,13 +35,19 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import redis.clients.jedis.Jedis;
 
-/** A drain for which nobody creates a NodeMaintenance: real servers, a real API server, and two operator pods as the chart runs them. */
+/**
+ * Tests a drain for which nobody creates a NodeMaintenance. The test uses real servers, a real API server, and two
+ * operator pods as the chart runs them.
+ */
 class AutomaticDrainIT {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
     private static final String NODE = "worker-2";
     private static final String PRIMARY = "cache-1";
     private static final String REPLICA = "cache-5";
-    /** The two times are shorter than the defaults, because the test has to wait for both. */
+    /**
+     * {@code cordonSeconds} and {@code leaseDuration} are shorter than their defaults, because the test has to wait for
+     * both.
+     */
     private static final String VALUES = """
             automatic: { enabled: true, cordonSeconds: 1 }
             operator: { leaseDuration: 6s }
@@ -83,7 +89,8 @@ class AutomaticDrainIT {
                                 == null);
                 traffic.awaitWrites(200);
 
-                // the pod returns only after the kill, so the restoration cannot finish before it
+                // The Redis pod is recreated only after the operator pod is killed, so the killed operator cannot have
+                // finished the restore.
                 release.killLeaseHolderAfter(() -> cordon(ground, false));
                 assertEquals(1, release.runningPods());
                 cluster.recreatePod(PRIMARY);
@@ -169,7 +176,10 @@ class AutomaticDrainIT {
                 .create();
     }
 
-    /** Returns a list that grows by the name of each new NodeMaintenance of a whole Node, however briefly it exists. */
+    /**
+     * Returns a live list with the name of each new NodeMaintenance of a whole worker, however briefly the resource
+     * exists.
+     */
     private static List<String> createdForNodes(SharedIndexInformer<NodeMaintenance> informer) {
         List<String> names = new CopyOnWriteArrayList<>();
         informer.addEventHandler(new ResourceEventHandler<>() {
@@ -189,7 +199,10 @@ class AutomaticDrainIT {
         return names;
     }
 
-    /** The label is read before the role, so a primary that is seen here was one while it could be evicted. */
+    /**
+     * Waits until both pods have the label {@code drainable}, and checks that no labelled pod owns slots. The label is
+     * read before the slots, so a failure proves that the pod served slots while it could be evicted.
+     */
     private static void awaitDrainable(Ground ground, RedisCluster cluster) {
         Awaitility.await("the label on the pods of " + NODE)
                 .atMost(PATIENCE)
@@ -244,7 +257,10 @@ class AutomaticDrainIT {
                         .build());
     }
 
-    /** The usual client would repeat a refused eviction for many seconds. */
+    /**
+     * Tries the eviction once, with a client that does not retry. The default client would repeat a refused eviction
+     * for many seconds.
+     */
     private static boolean evict(Ground ground, String pod) {
         try (KubernetesClient once = ApiClients.builder()
                 .withConfig(new ConfigBuilder(ground.api.config())

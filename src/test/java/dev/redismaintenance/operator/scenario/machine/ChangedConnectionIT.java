@@ -25,7 +25,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import redis.clients.jedis.Jedis;
 
-/** Protected updates that change how the servers are reached, on real servers. */
+/**
+ * Tests rolling updates of protected clusters that change how the operator has to connect to the servers. The servers
+ * are real.
+ */
 class ChangedConnectionIT {
 
     private static RedisCluster cluster(Ground ground, UnaryOperator<ClusterSpec> more) {

@@ -39,7 +39,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import redis.clients.jedis.Jedis;
 
-/** Maintenances without connection settings, of real servers whose pods take the password from a Secret. */
+/**
+ * Tests maintenances that have no connection settings. The servers are real, and their pods take the password from a
+ * Secret.
+ */
 class FoundPasswordIT {
     private static final String PASSWORD = "pa55word-of-the-chart";
     private static final String NODE = "worker-2";
@@ -202,7 +205,10 @@ class FoundPasswordIT {
                 .build();
     }
 
-    /** The server binds the address too, because the cluster bus has to be reached there. */
+    /**
+     * Lets the server announce this address. The server also binds the address, because the other nodes connect to its
+     * cluster bus there.
+     */
     private static Pod announcing(Pod pod, String address) {
         return new PodBuilder(pod)
                 .editSpec()

@@ -23,7 +23,10 @@ import java.time.Duration;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
-/** A pod must move first, its budget refuses, and no Kubernetes Node is free: real servers and a real API server. */
+/**
+ * Tests a pod that must move to another worker first, while its PodDisruptionBudget refuses and no worker is free. The
+ * test uses real servers and a real API server.
+ */
 class NewNodeIT {
     private static final String NODE = "worker-1";
 

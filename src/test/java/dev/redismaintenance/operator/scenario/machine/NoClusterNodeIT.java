@@ -26,7 +26,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
-/** Pods that look like cluster nodes and are none, with real servers and a real API server. */
+/** Tests pods that look like Redis cluster nodes but are not, with real servers and a real API server. */
 class NoClusterNodeIT {
 
     @Test
@@ -54,7 +54,10 @@ class NoClusterNodeIT {
         }
     }
 
-    /** The test's kubelet runs only servers, so the pod gets a worker of its own, whose name is returned. */
+    /**
+     * Creates the pod of a proxy on a new worker, and returns that worker's name. The pod needs its own worker, because
+     * the test's kubelet can run only Redis servers.
+     */
     private static String createProxyPod(Ground ground, String address) {
         String worker = "proxies-" + ground.namespace;
         ground.client
@@ -99,7 +102,8 @@ class NoClusterNodeIT {
                 set.ask("cache-0", Disruption.Kind.EVICTION, answer -> !answer.isEmpty());
                 set.ask("cache-0", Disruption.Kind.EVICTION, String::isEmpty);
 
-                // each restart runs a container for a moment, and its server could be loading data then
+                // At each restart, the container runs for a moment. The operator cannot rule out that the server is
+                // loading data in that moment, so the test waits for a forecast between two restarts.
                 Awaitility.await("a forecast between the restarts")
                         .atMost(Duration.ofSeconds(30))
                         .until(() -> set.forecasts().stream().noneMatch(DrainForecast::isHeld));

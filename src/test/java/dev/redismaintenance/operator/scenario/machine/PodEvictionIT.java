@@ -59,7 +59,7 @@ class PodEvictionIT {
         ground.close();
     }
 
-    /** Creates a pod that is running and Ready, because a budget counts only those. */
+    /** Creates a pod that is running and Ready, because a PodDisruptionBudget counts only such pods as healthy. */
     private static Pod pod(String name) {
         ground.client
                 .resource(new PodBuilder()
@@ -260,7 +260,7 @@ class PodEvictionIT {
                 kubernetes.standstill(ground.namespace, "stuck"));
     }
 
-    /** Without that permission, the operator may not cordon either. */
+    /** If {@code nodeName} is not allowed, the operator also lacks the permission to cordon a worker. */
     @Test
     void without_nodeName_allowed_it_may_do_none_of_this_and_names_the_right_that_is_missing() throws Exception {
         Pod pod = pod("safe");
@@ -292,7 +292,7 @@ class PodEvictionIT {
         }
     }
 
-    /** Returns when the API server applies the change. */
+    /** Applies the roles, and waits until the API server enforces the changed permissions. */
     private static void apply(List<HasMetadata> rights, boolean may) {
         rights.stream()
                 .filter(o -> o instanceof Role || o instanceof ClusterRole)

@@ -16,7 +16,10 @@ import redis.clients.jedis.Jedis;
 import redis.clients.jedis.Pipeline;
 import redis.clients.jedis.Protocol;
 
-/** A primary begins no full copy while it saves. Its replica then shows only a link that is down, like a broken one. */
+/**
+ * Tests a replica that waits for its primary's background save. A primary begins no full copy while it saves. The
+ * replica meanwhile reports only that its link is down, and therefore looks like a broken replica.
+ */
 class ReplicaBehindSaveIT {
     @ParameterizedTest
     @ValueSource(strings = {"redis:7.0", "valkey:9.1"})
@@ -35,7 +38,8 @@ class ReplicaBehindSaveIT {
             cluster.loadData(500_000);
             primary.configSet("rdb-key-save-delay", "1000000");
             primary.sendCommand(() -> "DEBUG".getBytes(StandardCharsets.UTF_8), "CHANGE-REPL-ID");
-            // in this order and at once: on Redis 7.0 the child of a save keeps a killed connection open (measured)
+            // The kill comes first, and the save follows at once. On Redis 7.0, the child process of a running save
+            // would keep the killed connection open (measured).
             try (Pipeline commands = primary.pipelined()) {
                 commands.sendCommand(Protocol.Command.CLIENT, "KILL", "TYPE", "replica");
                 commands.sendCommand(Protocol.Command.BGSAVE, new String[0]);

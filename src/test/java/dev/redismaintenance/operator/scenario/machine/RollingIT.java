@@ -22,8 +22,8 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 /**
- * Services every machine of a cluster in turn, on real servers and a real API server. A client writes all the time and checks each
- * acknowledged write. A controller recreates and places the evicted pods.
+ * Services every worker of a cluster in turn, on real servers and a real API server. A client writes all the time and
+ * checks each acknowledged write. A controller recreates and places the evicted pods.
  */
 class RollingIT {
     private static final int ANY = 100;
@@ -43,7 +43,7 @@ class RollingIT {
                 spec -> {});
     }
 
-    /** As in a managed node pool, evicted pods wait until a machine is schedulable again. */
+    /** As in a managed node pool, evicted pods wait until a worker is schedulable again. */
     @Test
     void all_machines_may_be_cordoned_before_the_first_is_serviced() {
         roll(
@@ -60,9 +60,11 @@ class RollingIT {
     }
 
     /**
-     * @param perMachine how many pods fit on a Kubernetes Node
-     * @param cordoned   all Kubernetes Nodes are cordoned before the first maintenance
-     * @param machines   the Kubernetes Node of each pod, by ordinal
+     * Describes the workers of a test.
+     *
+     * @param perMachine how many pods fit on a worker
+     * @param cordoned whether all workers are cordoned before the first maintenance
+     * @param machines the worker of each pod, by ordinal
      */
     private record Layout(String image, int perMachine, boolean cordoned, String... machines) {
         Layout(String image, int perMachine, String... machines) {
@@ -134,7 +136,7 @@ class RollingIT {
                 .count();
     }
 
-    /** Drains as kubectl does. The pods return on another machine, or when there is room again. */
+    /** Drains the worker as kubectl does. The pods restart on another worker, or wait until a worker has room again. */
     private static void drain(Ground ground, String machine, boolean emptied) {
         List<Pod> left = ground.client.pods().inNamespace(ground.namespace).list().getItems().stream()
                 .filter(p -> machine.equals(p.getSpec().getNodeName()))

@@ -80,7 +80,7 @@ class SafeReturnIT {
                 spec.setEvictPods(EvictPods.Never);
             });
             maintenances.awaitReady("patch", Reason.InMaintenance);
-            // worker-2 has the other copy of this shard, and the primary of another
+            // worker-2 has the other copy of the shard of cache-0, and the primary of another shard.
             move("cache-0", "worker-2");
             maintenances.delete("patch");
             maintenances.awaitGone("patch");
@@ -144,8 +144,8 @@ class SafeReturnIT {
                     .withName("patch")
                     .withPropagationPolicy(DeletionPropagation.FOREGROUND)
                     .delete();
-            // the garbage collector deletes the dependents, and then its finalizer, because none of them blocks its
-            // owner
+            // The test acts as the garbage collector, which deletes the dependents and then removes its finalizer from
+            // the owner. The collector does not wait, because no dependent blocks the deletion of its owner.
             List.of("patch-cache-0", "patch-cache-5").forEach(maintenances::delete);
             Ground.edit(resources.withName("patch"), owner -> {
                 assertTrue(owner.removeFinalizer("foregroundDeletion"));

@@ -19,7 +19,10 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import redis.clients.jedis.Jedis;
 
-/** Real servers that are down, unreadable or unrelated, on the worker of the primary cache-1 and the replica cache-3. */
+/**
+ * Tests the maintenance of a worker with real servers that are down, unreadable, or not part of the cluster. The worker
+ * runs the primary cache-1 and the replica cache-3.
+ */
 class SickWorkerIT {
     private static final String NAME = "patch";
     private static final String NODE = "worker-2";
@@ -79,7 +82,8 @@ class SickWorkerIT {
                 Jedis meeting = scene.cluster.jedis("cache-0")) {
             scene.maintenances.on(NAME, PRIMARY);
             scene.awaitThat("in maintenance", () -> {
-                // nothing listens at this port of the cluster's own pod
+                // The address belongs to a pod of the cluster, but nothing listens on this port, so the handshake never
+                // completes.
                 meeting.clusterMeet(scene.cluster.ip("cache-2"), 6390);
                 return scene.maintenances
                         .condition(NAME, ConditionType.Ready)

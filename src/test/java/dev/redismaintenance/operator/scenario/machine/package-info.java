@@ -1,2 +1,2 @@
-/** Scenarios on real servers for a whole Kubernetes node. */
+/** Scenarios on real servers for the maintenance of a whole worker. */
 package dev.redismaintenance.operator.scenario.machine;

@@ -8,7 +8,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import redis.clients.jedis.Protocol;
 
-/** Overwrites one large value in each slot of the {@link Journal}, again and again. The data does not grow. */
+/**
+ * Creates heavy write load by overwriting one large value in each slot of the {@link Journal}, again and again. The
+ * amount of data does not grow.
+ */
 final class BulkWrites implements AutoCloseable {
     private static final String VALUE = "x".repeat(10_000);
 

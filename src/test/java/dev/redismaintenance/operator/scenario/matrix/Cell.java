@@ -7,9 +7,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * One failure at one moment of a maintenance.
+ * Describes one test case of the failure matrix: one failure of one server, the victim, at one moment of a maintenance.
+ * The source is the node in maintenance, and the target is the node that takes its place.
  *
- * @param moves {@code maxConcurrentMoves}
+ * @param moves the value of {@code maxConcurrentMoves}
  */
 record Cell(Moment moment, Way way, Victim victim, Failure failure, Operator operator, Setup setup, int moves) {
 
@@ -22,13 +23,13 @@ record Cell(Moment moment, Way way, Victim victim, Failure failure, Operator ope
         READY,
         POD_AWAY,
         RETURN,
-        /** One of a worker's two primaries has handed over, and the other has not. */
+        /** One of a worker's two primaries has handed over, and the other primary has not. */
         BETWEEN_FAILOVERS,
         /** Two workers are released. */
         TWO_READY,
         /** The pods of two released workers are deleted. */
         TWO_AWAY,
-        /** For cells without a failure. */
+        /** The cell has no single moment, because it tests a lasting load instead of a failure. */
         THROUGHOUT;
 
         boolean movesSlots() {
@@ -60,9 +61,11 @@ record Cell(Moment moment, Way way, Victim victim, Failure failure, Operator ope
         BACK_WITH_DATA,
         BACK_EMPTY,
         CUT_OFF,
-        /** Killed and started again before a failover can happen. */
+        /** The server is killed, and starts again before a failover can happen. */
         RESTARTED,
-        /** Killed shortly after its replicas have stopped receiving, and back with its data. */
+        /**
+         * The server is killed shortly after its replicas have stopped receiving its writes. It returns with its data.
+         */
         REPLICAS_BEHIND,
         NEAR_MEMORY_LIMIT,
         HEAVY_WRITES;
@@ -84,14 +87,14 @@ record Cell(Moment moment, Way way, Victim victim, Failure failure, Operator ope
     enum Persistence {
         AOF,
         NONE,
-        /** One RDB file, saved before the first write of the journal. */
+        /** The server has one RDB file, which was saved before the first write of the {@link Journal}. */
         RDB
     }
 
-    /** The cluster, which is the same in a cell and in its control. */
+    /** Describes the cluster of a cell. The cell's {@link Control} uses an equal cluster. */
     record Setup(Persistence persistence, int replicas, int primaries, int spares, String image) {
 
-        /** Returns the moment that names the method by which this server moves slots. */
+        /** Returns the {@link Moment} for the method by which this server version moves slots. */
         Moment slotMethod() {
             return switch (image) {
                 case "valkey:9.1" -> Moment.ATOMIC_VALKEY;
@@ -106,7 +109,7 @@ record Cell(Moment moment, Way way, Victim victim, Failure failure, Operator ope
         String[] words = line.strip().split(" +");
         Way way = value(Way.class, words[1]);
         Failure failure = value(Failure.class, words[3]);
-        // Nearly full primaries have no room for more slots, so these go to an empty node.
+        // Nearly full primaries have no room for more slots, so the slots move to a spare node.
         boolean spare = way == Way.SPARE || (way == Way.SLOTS && failure == Failure.NEAR_MEMORY_LIMIT);
         Setup setup = new Setup(
                 value(Persistence.class, words[5]),
@@ -149,12 +152,12 @@ record Cell(Moment moment, Way way, Victim victim, Failure failure, Operator ope
                 .toList();
     }
 
-    /** Returns whether slots are on their way at the moment of the failure. */
+    /** Returns whether slots are being migrated at the moment of the failure. */
     boolean duringMigration() {
         return moment.movesSlots() || (moment == Moment.RETURN && way == Way.SLOTS);
     }
 
-    /** Returns why no such cell can exist, or empty if it can. */
+    /** Returns why this combination of values is impossible, or empty if the combination is possible. */
     Optional<String> obstacle() {
         int replicas = setup.replicas();
         int replicasForOtherCopy = way == Way.REPLICA && moment != Moment.BETWEEN_FAILOVERS ? 2 : 1;

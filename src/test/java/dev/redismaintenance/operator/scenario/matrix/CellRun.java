@@ -28,9 +28,13 @@ final class CellRun implements AutoCloseable {
     private static final String NAME = "patch";
 
     /**
-     * @param announced the costs of this failure that the dry run and the last status before it have both named
+     * The result of a cell.
+     *
+     * @param announced the costs of this failure that both the dry run and the last status before the failure have
+     *     named
      * @param unfinished the condition {@code Ready} of a maintenance that did not finish by itself
-     * @param returnRefused the source lacked room for its slots, and its {@code maxmemory} was raised as the status advised
+     * @param returnRefused whether the source lacked the memory to take its slots back, so that the test raised its
+     *     {@code maxmemory} as the status advised
      */
     record Result(
             Outcome outcome,
@@ -94,7 +98,7 @@ final class CellRun implements AutoCloseable {
         Outcome outcome = Outcome.of(trial, write -> false, during, trial.serves(trial.presentPods(), Trial.RECOVERY));
         trial.noteMemory();
         Control control = new Control(cell.setup(), cell.failure(), List.of(), Optional.empty());
-        // the other costs are those of a failure, and there is none here
+        // All other costs apply only if a server fails, and no server fails in this cell.
         return new Result(
                 outcome,
                 control,
@@ -106,8 +110,8 @@ final class CellRun implements AutoCloseable {
     private Result withFailure(String dryRun) {
         String target = reachMoment();
         String victim = victim(target);
-        // A source that has given its slots away would have them in the control, but an unused spare has none there
-        // either.
+        // The victim's role decides which server fails in the control. A source that has given its slots away counts as
+        // a primary, because it still owns the slots in the control. An unused spare owns no slots in either run.
         boolean primary = victim.equals(SOURCE) ? !trial.isReplica(victim) : ownsSlots(victim);
         Control.Position position = new Control.Position(trial.shardOf(victim), primary);
         Outage outage = new Outage(trial, cell.failure(), victim);
@@ -146,7 +150,10 @@ final class CellRun implements AutoCloseable {
         return new Result(outcome, control, announced, unfinished, false);
     }
 
-    /** Open slots excuse an outage only until the operator has completed their move, which it must do while the victim is away. */
+    /**
+     * Returns whether the operator fails to complete the migration of the open slots while the victim is down. Open
+     * slots excuse an outage only until a running operator has completed their migration.
+     */
     private boolean failsToCompleteMove(String victim) {
         return cell.duringMigration()
                 && cell.operator() == Operator.RUNNING
@@ -173,7 +180,10 @@ final class CellRun implements AutoCloseable {
         handover.release();
     }
 
-    /** Returns the target: the node that takes the place of the source, or has taken it. */
+    /**
+     * Runs the maintenance up to the cell's moment. Returns the target, which is the node that takes or has taken the
+     * place of the source.
+     */
     private String reachMoment() {
         return switch (cell.moment()) {
             case HANDOVER -> {
@@ -258,7 +268,10 @@ final class CellRun implements AutoCloseable {
         };
     }
 
-    /** Prefers a primary, whose failure matters more. */
+    /**
+     * Returns a pod of the target's shard that is neither the source nor the target. A primary is preferred, because
+     * its failure matters more.
+     */
     private String otherCopy(String target) {
         List<String> copies = trial.podsOf(trial.shardOf(target)).stream()
                 .filter(pod -> !pod.equals(SOURCE) && !pod.equals(target))
@@ -266,7 +279,10 @@ final class CellRun implements AutoCloseable {
         return copies.stream().filter(pod -> trial.slots(pod) > 0).findFirst().orElseGet(() -> copies.get(0));
     }
 
-    /** Returns a question for a server other than the victim, which is asked just after the failure. */
+    /**
+     * Returns a check that the maintenance is still at the cell's moment. The check runs just after the failure, so it
+     * must not depend on an answer from the victim.
+     */
     private BooleanSupplier stillAtMoment(String target, String victim) {
         if (holdsHandover()) {
             String replica = cell.moment() == Moment.RETURN ? SOURCE : target;
@@ -282,7 +298,8 @@ final class CellRun implements AutoCloseable {
 
     private BooleanSupplier nodeSeen(String pod, String victim, Predicate<Placement.Position> expected) {
         String id = trial.nodeId(pod);
-        // The source of a migration answers nothing while it waits for a target that has failed.
+        // The test asks a server of another shard, because the source of a migration answers nothing while it waits for
+        // a failed target.
         String witness = trial.podsExcept(victim).stream()
                 .filter(other -> trial.shardOf(other) != SOURCE_SHARD)
                 .reduce((first, second) -> second)
@@ -291,7 +308,10 @@ final class CellRun implements AutoCloseable {
                 Placement.parse(trial.ask(witness, Jedis::clusterNodes)).of(id));
     }
 
-    /** Lets the maintenance reach Ready and ends it, since the steps after a failure could lose data too. */
+    /**
+     * Lets the maintenance reach Ready and then ends it, because the steps after a failure could lose data too. Returns
+     * the condition of a maintenance that does not finish.
+     */
     private Optional<String> finish() {
         Optional<String> notReady = Optional.empty();
         if (cell.moment() != Moment.RETURN) {

@@ -4,12 +4,12 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The table. Its columns are moment, way, victim, failure, operator, persistence, replicas of each primary, primaries, server, and
- * {@code maxConcurrentMoves}.
+ * Lists the cells of the failure matrix. The columns are moment, way, victim, failure, operator, persistence, replicas
+ * of each primary, primaries, server, and {@code maxConcurrentMoves}.
  */
 final class Cells {
 
-    /** Every pair of values that can exist occurs here. */
+    /** These cells cover every possible pair of values from two of the first seven columns. */
     static final List<Cell> PAIRWISE = parse("""
             handover      replica source        back-empty        stopped none 2 3 redis:8.0  1
             handover      replica target        frozen            stopped aof  1 3 valkey:9.1 1
@@ -45,7 +45,10 @@ final class Cells {
             return        spare   other-primary frozen            stopped none 0 3 redis:8.8  1
             """);
 
-    /** These need three or more values together, or a rarer failure. Most hit the server that has the only current copy of some keys. */
+    /**
+     * These cells cover a combination of three or more values, or a rarer failure. In most of them, the victim has the
+     * only current copy of some keys.
+     */
     static final List<Cell> CHOSEN = parse("""
             handover      replica source        frozen            running none 1 3 valkey:9.1 1
             handover      spare   source        back-with-data    stopped aof  0 3 redis:7.0  1
@@ -76,7 +79,7 @@ final class Cells {
             return        slots   target        frozen            running aof  1 4 redis:8.8  1
             """);
 
-    /** These maintain two primaries, on one worker or on two. */
+    /** These cells maintain two primaries, which run on one worker or on two workers. */
     static final List<Cell> OF_WORKERS = parse("""
             between-failovers replica source        frozen         running none 1 3 valkey:9.1 1
             between-failovers replica target        back-empty     stopped none 1 3 redis:7.0  1

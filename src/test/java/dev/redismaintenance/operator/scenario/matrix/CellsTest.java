@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class CellsTest {
-    /** The values of the first columns, of which every pair must occur. */
+    /** The values of the first seven columns. Every possible pair of values from two columns must occur in a cell. */
     private static final List<String> DIMENSIONS = List.of(
             "handover spare-copies key-by-key atomic-valkey atomic-redis ready pod-away return",
             "replica spare slots",
@@ -42,7 +42,7 @@ class CellsTest {
 
         assertEquals(
                 new TreeSet<>(List.of(
-                        // These moments belong to one way.
+                        // Each of these moments occurs only with certain ways of replacing the node.
                         "handover slots",
                         "spare-copies replica",
                         "spare-copies slots",
@@ -52,9 +52,9 @@ class CellsTest {
                         "atomic-valkey spare",
                         "atomic-redis replica",
                         "atomic-redis spare",
-                        // A server that is away cannot fail.
+                        // The source cannot fail while its pod is deleted.
                         "pod-away source",
-                        // These need a replica.
+                        // These values need a shard with a replica.
                         "replica 0",
                         "other-copy 0",
                         // A server that saves nothing returns empty.

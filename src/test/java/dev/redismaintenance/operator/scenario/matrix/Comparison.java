@@ -7,7 +7,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** The verdict on a cell. */
+/** Compares the result of a cell with the result of its {@link Control}, and gives the verdict on the cell. */
 record Comparison(Cell cell, CellRun.Result maintained, Control.Result control) {
     static final String NOT_WORSE = "not worse";
     static final String ANNOUNCED = "announced: ";

@@ -8,15 +8,19 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The failure of a cell in a cluster without an operator. Cells with an equal control share one run of it.
+ * Runs the failure of a cell in a cluster without the operator, as the baseline for that cell. Cells with equal
+ * controls share one run of the control.
  *
- * @param deleted the pods that are deleted first, one after the other
- * @param victim  empty for a load without a failure
+ * @param deleted the pods that are deleted before the failure, one after the other
+ * @param victim the server that fails, or empty if the cell tests a load without a failure
  */
 record Control(Setup setup, Failure failure, List<String> deleted, Optional<Position> victim) {
     private static final Duration UNDER_LOAD = Duration.ofSeconds(10);
 
-    /** The victim has the same role in the same shard as in the cell. After a handover, that is another pod. */
+    /**
+     * Identifies the victim by its shard and role, which are the same as in the cell. If the cell had a handover, the
+     * victim in the control is therefore another pod.
+     */
     record Position(int shard, boolean primary) {}
 
     /** @param failsOver whether the victim was a primary with a replica */
@@ -59,7 +63,10 @@ record Control(Setup setup, Failure failure, List<String> deleted, Optional<Posi
         }
     }
 
-    /** Without a maintenance, a shard may have no server in that role. Then the spare fails, or the only server of the shard. */
+    /**
+     * Returns the pod that has this role in this shard. Without a maintenance, the shard may have no such pod. The
+     * victim is then the spare node, or else the only server of the shard.
+     */
     private Optional<String> withRole(Trial trial, Position position) {
         Optional<String> primary = trial.primaryOf(position.shard());
         return position.primary()

@@ -8,7 +8,11 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** A sentence of the condition {@code ReducedRedundancy}. It excuses only the victim and the harm that it names. */
+/**
+ * Lists the risks that the operator announces in the condition {@code ReducedRedundancy}, each with a pattern for its
+ * sentence. An announced risk allows a cell to be worse than its control, but only for the victim and the harm that the
+ * sentence names.
+ */
 enum Cost {
     FEWER_VOTERS("Only \\d+ of \\d+ primaries vote: if one of them fails, no replica is promoted"),
     SLOTS_ON_OTHERS("The slots of cache-1 are on [^:]*VICTIM[^:]*: a failure there affects these slots too"),
@@ -24,7 +28,7 @@ enum Cost {
     NO_REPLICA("While the worker is down, VICTIM has no replica"),
     NO_ROOM_TO_RETURN("The return of the slots may be refused: [^;]*VICTIM has room for");
 
-    /** The victim at the moment of its failure. */
+    /** Describes the state of the victim and of the source at the moment of the failure. */
     record Exposure(String victim, boolean ownsSlots, boolean sourceIsEmpty, boolean podAway) {}
 
     private final String sentence;
@@ -83,7 +87,8 @@ enum Cost {
                         && cell.victim() == Cell.Victim.SOURCE
                         && cell.operator() == Cell.Operator.STOPPED;
             case NO_ROOM_TO_RETURN -> false;
-            // The moved slots may share the fate of the victim's own slots, but no worse one.
+            // The moved slots may lose keys or writes only if the victim's own slots also lose keys or writes in the
+            // control.
             case SLOTS_ON_OTHERS ->
                 switch (harm) {
                     case KEYS, HIDDEN_KEYS -> !control.lostKeys().isEmpty();

@@ -11,9 +11,14 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 
-/** Runs a few cells of the matrix, all at a time, because they mostly wait. {@link FailureMatrix} runs the whole table. */
+/**
+ * Runs a few cells of the failure matrix. The cells run in parallel, because they mostly wait. {@link FailureMatrix}
+ * runs all cells.
+ */
 class FailureMatrixIT {
-    /** In these cells a replica takes over, so none waits for the limit of a failover. */
+    /**
+     * A replica takes over in each of these cells, so no cell has to wait until the time limit for a failover expires.
+     */
     static final List<Cell> CELLS = Stream.of(
                     "handover      replica source     frozen         running none 1 3 valkey:9.1 1",
                     "ready         replica target     back-empty     stopped none 1 3 redis:7.0  1",
@@ -31,7 +36,7 @@ class FailureMatrixIT {
                     .map(cell ->
                             CompletableFuture.supplyAsync(() -> harness.run(cell), task -> new Thread(task).start()))
                     .toList();
-            // Each test below reports the error of its own cell.
+            // Errors are ignored here, because each dynamic test below reports the error of its own cell.
             runs.forEach(run -> run.handle((result, error) -> result).join());
             return CELLS.stream()
                     .map(cell -> dynamicTest(cell.toString(), () -> {

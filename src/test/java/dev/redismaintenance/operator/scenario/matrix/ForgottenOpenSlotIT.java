@@ -18,10 +18,16 @@ import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.util.JedisClusterCRC16;
 
-/** A cell hits the moment between {@code MIGRATE} and the closing of a slot only by chance. This test makes that moment itself. */
+/**
+ * Tests a failure of the source after {@code MIGRATE} has moved a key, but before the key's slot is closed. A cell of
+ * the failure matrix hits that moment only by chance, so this test opens the slot and moves the key itself.
+ */
 class ForgottenOpenSlotIT {
     private static final String SUCCESSOR = "cache-4";
-    /** These slots go to the second target, so they have not been reached when the operator is killed. */
+    /**
+     * The slots from FIRST to LAST go to the second target, so the operator has not begun to move them when it is
+     * killed.
+     */
     private static final int FIRST = 10_800;
 
     private static final int LAST = 10_900;

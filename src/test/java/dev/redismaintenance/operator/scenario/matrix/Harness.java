@@ -51,13 +51,16 @@ final class Harness implements AutoCloseable {
         }
     }
 
-    /** The maintained workers belong to this cell alone, because their cordon would affect the pods of other cells. */
+    /**
+     * Runs a cell that maintains whole workers. Each such cell has its own workers, because their cordon would affect
+     * the pods of other cells.
+     */
     private CellRun.Result maintainWorkers(Cell cell, Path directory) {
         List<String> layout = new ArrayList<>(ground.kubelet.nodes());
         int own = Trial.MACHINES + 2 * Cells.OF_WORKERS.indexOf(cell);
         List<String> workers =
                 List.copyOf(layout.subList(own, own + (cell.moment() == Cell.Moment.BETWEEN_FAILOVERS ? 1 : 2)));
-        // These are the ordinals of WorkerCellRun.SOURCES.
+        // The indexes 1 and 2 are the ordinals of the pods in WorkerCellRun.SOURCES.
         layout.set(1, workers.get(0));
         layout.set(2, workers.get(workers.size() - 1));
         try (Trial trial = new Trial(ground, cell.setup(), cell.failure(), directory, layout);

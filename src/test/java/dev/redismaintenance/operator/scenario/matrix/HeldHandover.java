@@ -10,8 +10,9 @@ import java.util.concurrent.TimeUnit;
 import redis.clients.jedis.args.ClientPauseMode;
 
 /**
- * Stretches the operator's next {@code CLUSTER FAILOVER}, which otherwise takes milliseconds. A paused replica applies no replication
- * stream, so it waits for the offset of its primary, which holds back its clients meanwhile.
+ * Prolongs the operator's next {@code CLUSTER FAILOVER}, which otherwise takes milliseconds, by pausing the replica. A
+ * paused replica does not apply the replication stream, so it does not reach the offset of its primary. The primary
+ * blocks its clients meanwhile.
  */
 final class HeldHandover {
     /** The servers give up a manual failover after five seconds. */

@@ -7,7 +7,10 @@ import java.lang.reflect.Proxy;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Holds the operator just before it requests the failover of a second shard. It has then decided on facts from before the failure. */
+/**
+ * Blocks the operator just before it requests the failover of a second shard. The test causes the failure meanwhile, so
+ * the operator's request rests on facts from before the failure.
+ */
 final class HeldSecondFailover {
     /** The replicas that the operator has chosen. */
     record Replicas(String first, String second) {}

@@ -15,8 +15,8 @@ import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.Protocol;
 
 /**
- * A ledger that knows when each write was acknowledged, and by which server. Each write appends a new number to a list, so a later write
- * cannot cover a lost one.
+ * Writes to the cluster continuously, and records when and by which server each write was acknowledged. Each write
+ * appends a new number to a list, so a later write cannot hide a lost write.
  */
 final class Journal implements AutoCloseable {
     private static final int LISTS = 96;

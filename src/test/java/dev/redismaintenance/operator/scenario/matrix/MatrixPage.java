@@ -12,7 +12,10 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Writes the summary of a run at the top of the page, and its tables at the end. The text between them is kept. */
+/**
+ * Writes the results of the failure matrix into its documentation page: the summary at the top, and the tables at the
+ * end. The text between the summary and the tables is kept.
+ */
 final class MatrixPage {
     static final Path FILE = Path.of("docs", "benchmarks", "failure-matrix.md");
     static final String MARK = "<!-- make failure-matrix writes the rest of this page -->\n";
@@ -37,10 +40,11 @@ final class MatrixPage {
     }
 
     /**
-     * Returns the page with these results. Other cells keep their rows, and the summary keeps the runs that these come from.
+     * Returns the page with these results. The other cells keep their rows, and the summary still describes the earlier
+     * runs that produced those rows.
      *
      * @param chosen the regular expression that has chosen the cells
-     * @param run as {@link #describe} returns it
+     * @param run the description of this run, from {@link #describe}
      */
     static String with(String page, List<Comparison> results, String chosen, String run) {
         if (!page.contains(SUMMARY) || !page.contains(MARK)) {
@@ -67,7 +71,10 @@ final class MatrixPage {
                 + table("Without a failure", Cells.WITHOUT_FAILURE, rows);
     }
 
-    /** Replaces the paragraph of an earlier run of the same cells. The first paragraph has the counts. */
+    /**
+     * Adds a paragraph about this run to the summary, in place of the paragraph about an earlier run of the same cells.
+     * The first paragraph of the summary has the counts, and is left out of the result.
+     */
     private static String withLaterRun(String summary, String opening, String run) {
         Stream<String> kept =
                 Stream.of(summary.strip().split("\n\n")).skip(1).filter(paragraph -> !paragraph.startsWith(opening));

@@ -11,11 +11,14 @@ import redis.clients.jedis.Jedis;
 import redis.clients.jedis.Protocol;
 import redis.clients.jedis.util.SafeEncoder;
 
-/** Recognises a copy or a migration by what the servers say, and makes it last long enough for a failure. */
+/**
+ * Detects a running full copy or slot migration from the servers' replies, and slows it down so that the test can cause
+ * a failure meanwhile.
+ */
 final class Moments {
-    /** The copy of one shard then takes about five seconds. */
+    /** With this delay for each key, the full copy of one shard takes about five seconds. */
     private static final String MICROSECONDS_PER_KEY = "4000";
-    /** Key by key, the failure comes when so many slots have moved. */
+    /** In a migration key by key, the test causes the failure after this many slots have moved. */
     private static final int MOVED = 300;
 
     private static final Set<String> ENDED_JOB = Set.of("success", "failed", "cancelled");
@@ -27,13 +30,14 @@ final class Moments {
     }
 
     void slowCopies() {
-        // A server that loads from a socket answers only every 2 MB, which is more than the whole slowed copy.
+        // By default, a server that loads from a socket answers clients only after every 2 MB. The whole slowed copy is
+        // smaller than 2 MB.
         Map<String, String> slow =
                 Map.of("rdb-key-save-delay", MICROSECONDS_PER_KEY, "loading-process-events-interval-bytes", "1024");
         trial.presentPods().forEach(pod -> trial.ask(pod, jedis -> jedis.configSet(slow)));
     }
 
-    /** A fork that is running keeps its pace. */
+    /** Removes the delay for later copies. A forked child that is already sending a copy keeps the delay. */
     void normalCopies() {
         trial.presentPods().forEach(pod -> trial.ask(pod, jedis -> jedis.configSet("rdb-key-save-delay", "0")));
     }

@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
 
-/** The operator of one trial, which can be stopped and started again. */
+/** Runs the operator for one {@link Trial}. The test can stop the operator and start it again. */
 final class OperatorProcess implements AutoCloseable {
     private static final Duration LEASE = Duration.ofSeconds(8);
 
@@ -27,7 +27,10 @@ final class OperatorProcess implements AutoCloseable {
         this.servers = servers;
     }
 
-    /** Starts it in this JVM, unless it runs. Its decisions go into the timeline. */
+    /**
+     * Starts the operator in this JVM, unless the operator already runs. Its decisions are written to the trial's
+     * timeline.
+     */
     void start() {
         if (stop.isPresent()) {
             return;
@@ -44,7 +47,10 @@ final class OperatorProcess implements AutoCloseable {
         stop = Optional.of(operator::close);
     }
 
-    /** Starts a process that is stopped with SIGKILL. An operator that ends in good order would close the slots that are open. */
+    /**
+     * Starts the operator as a separate process, which {@link #close} ends with SIGKILL. In an orderly shutdown, the
+     * operator would close the open slots.
+     */
     void startKillable() {
         close();
         try {

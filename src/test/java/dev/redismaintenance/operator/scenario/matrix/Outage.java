@@ -13,11 +13,17 @@ import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import redis.clients.jedis.HostAndPort;
 
-/** The failure of one server, from its beginning until the server is back. A cell and its control run the same code here. */
+/**
+ * Causes the failure of one server, the victim, and later brings that server back. A cell and its control both use this
+ * class, so their failures are the same.
+ */
 final class Outage {
     /** Asynchronous replication can lose what a primary has acknowledged this long before it fails. */
     static final Duration REPLICATION_LAG = Duration.ofSeconds(1);
-    /** A primary that is cut off or has just returned accepts writes this long, until it learns of its state. */
+    /**
+     * A primary that is cut off or has just restarted keeps accepting writes for this long, until it learns its true
+     * state.
+     */
     static final Duration UNAWARE = Trial.NODE_TIMEOUT.multipliedBy(2).plusSeconds(1);
 
     private static final Duration BEHIND = Duration.ofMillis(500);
@@ -35,7 +41,7 @@ final class Outage {
     private Instant began = Instant.MIN;
     private Instant ended = Instant.MIN;
 
-    /** Asks its questions now, so that {@link #begin} takes little time. */
+    /** Reads all facts about the victim in advance, so that {@link #begin} takes little time. */
     Outage(Trial trial, Failure failure, String victim) {
         this.trial = trial;
         this.failure = failure;
@@ -49,7 +55,11 @@ final class Outage {
                 .stream().map(trial.cluster::ip).toList();
     }
 
-    /** @param sendsKeys whether the victim is the one that runs {@code MIGRATE} */
+    /**
+     * Makes the victim fail.
+     *
+     * @param sendsKeys whether the victim is the server that runs {@code MIGRATE}
+     */
     void begin(boolean sendsKeys) {
         began = Instant.now();
         switch (failure) {
@@ -115,7 +125,10 @@ final class Outage {
                 victim + " has restarted", () -> !trial.info(victim, "run_id").equals(runId));
     }
 
-    /** Keeps nodes.conf, because a server with a new ID is no member and always needs a person. */
+    /**
+     * Deletes the victim's files except nodes.conf. Without that file, the server would get a new node ID, and a person
+     * would always have to join it to the cluster again.
+     */
     private void deleteData() {
         try (Stream<Path> files = Files.walk(directory)) {
             for (Path file : files.filter(f -> Files.isRegularFile(f) && !f.endsWith("nodes.conf"))
@@ -127,7 +140,10 @@ final class Outage {
         }
     }
 
-    /** Returns whether any failover of the victim could have lost this write. */
+    /**
+     * Returns whether a failover of the victim could lose this write even without a maintenance. That holds for writes
+     * that the victim acknowledged around its failure or just after its return.
+     */
     boolean atRisk(Journal.Write write) {
         Instant time = write.acknowledged();
         boolean atFailure = time.isAfter(began.minus(REPLICATION_LAG)) && time.isBefore(began.plus(UNAWARE));

@@ -7,14 +7,14 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * What clients have found in a cell or a control.
+ * Records the lost data and the outages that clients have found in a cell or a control.
  *
  * @param lostKeys the keys that were missing at any time
- * @param goneKeys those that are missing at the end
- * @param lostWrites the key of each lost write that is not among the last ones
+ * @param goneKeys the keys that are still missing at the end
+ * @param lostWrites the key of each lost write that is not in {@code lostLastWrites}
  * @param lostLastWrites the key of each lost write that the victim had acknowledged around its failure
- * @param servesDuring whether all slots were served while the victim was away
- * @param servesAfter whether they were served when it was back
+ * @param servesDuring whether all slots were served while the victim was down
+ * @param servesAfter whether all slots were served after the victim was back
  */
 record Outcome(
         Set<String> lostKeys,
@@ -24,7 +24,7 @@ record Outcome(
         boolean servesDuring,
         boolean servesAfter) {
 
-    /** A way to be worse than the control. */
+    /** The ways in which a cell can be worse than its control. */
     enum Harm {
         KEYS,
         /** The keys were missing while the operator was stopped, and are there at the end. */
@@ -46,9 +46,11 @@ record Outcome(
     }
 
     /**
-     * Compares which keys have lost something. The number of lost writes depends on the length of a run, and would compare nothing.
+     * Returns the ways in which this outcome is worse than the control's outcome. The method compares which keys have
+     * lost data. It ignores the number of lost writes, because that number depends on the length of a run.
      *
-     * @param controlFailsOver whether a replica replaces the victim in the control, where it is then chance that last writes survive
+     * @param controlFailsOver whether a replica replaces the victim in the control. If so, the victim's last writes
+     *     survive there only by chance, and are not compared.
      */
     Set<Harm> worseThan(Outcome control, boolean controlFailsOver) {
         Set<String> damaged = Set.copyOf(control.lostWrites);

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Drops the packets between one server and others. Clients and the operator still reach all of them. */
+/** Drops the packets between one server and other servers. Clients and the operator still reach all servers. */
 final class Partition implements AutoCloseable {
     private final List<String> rules;
 
@@ -29,20 +29,26 @@ final class Partition implements AutoCloseable {
                 .toList());
     }
 
-    /** @param migrateTargets the servers that get no {@code MIGRATE} */
+    /**
+     * Cuts the server off from the other servers.
+     *
+     * @param migrateTargets the servers that the keys of a {@code MIGRATE} must not reach
+     */
     static Partition of(String server, List<String> others, List<String> migrateTargets) {
         List<String> rules = new ArrayList<>();
         for (String other : others) {
             rules.add("-s " + server + " -d " + other);
             rules.add("-s " + other + " -d " + server);
         }
-        // MIGRATE ignores bind-source-addr, so only its content tells it from a client.
+        // MIGRATE ignores bind-source-addr, so only their content distinguishes its packets from those of a client.
         migrateTargets.forEach(
                 target -> rules.add("-s 127.0.0.1 -d " + target + " -m string --algo bm --string RESTORE-ASKING"));
         return new Partition(rules);
     }
 
-    /** Returns whether this is the first process of its own namespaces, with no interface but the loopback. */
+    /**
+     * Returns whether this JVM runs in Linux namespaces of its own: it has PID 1, and sees only the loopback interface.
+     */
     static boolean inOwnNetwork() {
         try {
             return Boolean.getBoolean(FailureMatrix.OWN_NETWORK)

@@ -4,7 +4,7 @@ import java.util.HashMap;
 import java.util.Map;
 import redis.clients.jedis.util.JedisClusterCRC16;
 
-/** Names of keys in a chosen slot. */
+/** Generates key names that hash to a chosen slot. */
 final class SlotKeys {
     static final int SLOTS = 16384;
     private static final Map<Integer, String> TAGS = tags();

@@ -15,7 +15,10 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The cells of the matrix have an operator during the whole failure, or none. Here a new one starts while the source is frozen. */
+/**
+ * Tests a new operator that starts while the source of a migration is frozen. The failure matrix does not cover this
+ * case, because its operator either runs or is stopped during the whole failure.
+ */
 class StalledSourceIT {
     private final Cell cell = Cell.parse("atomic-redis slots source frozen stopped aof 1 3 redis:8.8 1");
 

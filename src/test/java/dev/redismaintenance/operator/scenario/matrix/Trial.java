@@ -38,7 +38,10 @@ import redis.clients.jedis.Jedis;
 import redis.clients.jedis.Protocol;
 import redis.clients.jedis.exceptions.JedisException;
 
-/** A cluster with data and writers, in a namespace of its own, and what clients find in it. A cell and its control each use one. */
+/**
+ * Runs a real cluster with data and writing clients in its own namespace, and checks what the clients can read and
+ * write. A cell and its control each have their own trial.
+ */
 final class Trial implements AutoCloseable {
     /** The pod that is maintained, or deleted in a control. */
     static final String SOURCE = "cache-1";
@@ -46,11 +49,14 @@ final class Trial implements AutoCloseable {
     static final int SOURCE_SHARD = 1;
     static final int MACHINES = 13;
     static final Duration NODE_TIMEOUT = Duration.ofSeconds(2);
-    /** This is enough for a failover whose first election fails, since the second one follows after four node timeouts. */
+    /**
+     * The time limit for a failover. It allows the first election to fail, because the second election follows after
+     * four node timeouts.
+     */
     static final Duration FAILOVER = NODE_TIMEOUT.multipliedBy(9);
 
     static final Duration RECOVERY = Duration.ofSeconds(40);
-    /** This bounds the waits that no verdict depends on, so it can be long enough for a busy machine. */
+    /** The time limit for waits on which no verdict depends. It can therefore be long enough for a busy machine. */
     static final Duration PATIENCE = Duration.ofMinutes(4);
 
     private static final int KEYS = 4096;
@@ -90,7 +96,8 @@ final class Trial implements AutoCloseable {
                 ? Optional.of(new BulkWrites(cluster, Duration.ofMillis(failure == Failure.HEAVY_WRITES ? 0 : 5)))
                 : Optional.empty();
         await("every list is written", journal::hasWrittenEveryList);
-        // The loss of a whole list must be more than the loss of last writes, however early the failure comes.
+        // The first writes must be older than the replication lag, however early the failure comes. Otherwise, the loss
+        // of a whole list would look like the loss of only the last writes.
         Outage.awaitTime(Instant.now().plus(Outage.REPLICATION_LAG));
         if (failure == Failure.NEAR_MEMORY_LIMIT) {
             limitMemory();
@@ -98,7 +105,10 @@ final class Trial implements AutoCloseable {
         cluster.pods().forEach(pod -> note(pod + " is " + nodeId(pod) + " at " + cluster.ip(pod)));
     }
 
-    /** No server changes its ID here. It is remembered, because a Redis that loads data answers no {@code CLUSTER} command. */
+    /**
+     * Returns the pod's node ID, which never changes in a trial. The ID is cached, because Redis answers no
+     * {@code CLUSTER} command while it loads data.
+     */
     String nodeId(String pod) {
         return nodeIds.computeIfAbsent(pod, cluster::nodeId);
     }
@@ -138,10 +148,11 @@ final class Trial implements AutoCloseable {
 
     private String[] persistenceArguments() {
         return switch (setup.persistence()) {
-            // SIGKILL loses nothing that the kernel has, and fsync would only make the times depend on the disk.
+            // SIGKILL loses no data that the kernel has already received. An fsync would only make the timing depend on
+            // the disk.
             case AOF -> new String[] {"--save", "", "--appendonly", "yes", "--appendfsync", "no"};
             case RDB -> new String[] {"--save", "3600 1000000"};
-            // Without swapdb, a replica saves the copy that it receives.
+            // Without swapdb, a replica saves the full copy that it receives to disk.
             case NONE -> new String[] {"--save", "", "--repl-diskless-load", "swapdb"};
         };
     }
@@ -336,7 +347,10 @@ final class Trial implements AutoCloseable {
         }
     }
 
-    /** Tries the open slots and a sample of the others. A slot without an owner makes the servers refuse all of them. */
+    /**
+     * Returns why a write fails, or empty if all writes succeed. The method tries the open slots and a sample of the
+     * other slots. A sample is enough, because the servers refuse all slots as soon as one slot has no owner.
+     */
     private Optional<String> refusal(List<String> pods) {
         List<HostAndPort> addresses = pods.stream().map(cluster::address).toList();
         List<Integer> slots = new ArrayList<>(Journal.slots());
@@ -353,7 +367,9 @@ final class Trial implements AutoCloseable {
         return Optional.empty();
     }
 
-    /** Returns which of the keys that were loaded at the beginning are missing. They count as lost, even if they appear again. */
+    /**
+     * Returns the initially loaded keys that are missing now. These keys count as lost, even if they reappear later.
+     */
     Set<String> readKeys() {
         List<String> names = IntStream.range(0, keys).mapToObj(i -> "data:" + i).toList();
         Map<String, Object> found = read(names, Protocol.Command.EXISTS);
@@ -387,7 +403,7 @@ final class Trial implements AutoCloseable {
         return lost;
     }
 
-    /** Leaves out the keys that stay unreadable. */
+    /** Reads the keys with the given command. The result omits the keys that stay unreadable. */
     private Map<String, Object> read(List<String> names, Protocol.Command command, String... arguments) {
         Map<String, Object> values = new HashMap<>();
         List<HostAndPort> seeds = presentPods().stream().map(cluster::address).toList();

@@ -111,7 +111,10 @@ final class WorkerCellRun implements AutoCloseable {
         return SOURCES.stream().filter(pod -> !trial.isReplica(pod)).count();
     }
 
-    /** Lets the maintenances reach Ready and ends them. Returns the conditions of those that do not get there. */
+    /**
+     * Lets the maintenances reach Ready, and then ends them. Returns the conditions of the maintenances that do not
+     * finish.
+     */
     private Optional<String> finish() {
         Optional<String> notReady = unlessAll("Ready", this::isReady);
         workers.forEach(maintenances::delete);

@@ -1,2 +1,5 @@
-/** The failure matrix: each failure during a maintenance is compared with the same failure without one. */
+/**
+ * The failure matrix compares each failure during a maintenance (a cell) with the same failure in a cluster without the
+ * operator (the control).
+ */
 package dev.redismaintenance.operator.scenario.matrix;

@@ -18,8 +18,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import redis.clients.jedis.Jedis;
 
 /**
- * A primary fails and returns empty. Its shard keeps its keys during a maintenance, with and without a running operator, as a shard
- * without a maintenance does.
+ * Tests a primary that fails and restarts empty during a maintenance. The shard must keep its keys, as it would without
+ * a maintenance, whether or not the operator is running.
  */
 class FailingPrimaryIT {
     private Scene scene;

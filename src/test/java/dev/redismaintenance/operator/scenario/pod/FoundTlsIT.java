@@ -15,10 +15,11 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Maintenances without connection settings, of real servers that demand a client certificate. */
+/** Tests maintenances that have no connection settings. The servers are real, and require a client certificate. */
 class FoundTlsIT {
     private static void replaceCertificates(Scene scene) {
-        // keytool starts two JVMs, which can outlast the limit of an edit on a busy machine
+        // The certificates are created before the edit. keytool starts two JVMs, which can exceed the time limit of an
+        // edit on a busy machine.
         Map<String, String> other = TestCertificates.forNames("other.test").secretData();
         Ground.edit(
                 scene.ground

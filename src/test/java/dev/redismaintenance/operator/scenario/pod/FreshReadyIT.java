@@ -17,14 +17,21 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import redis.clients.jedis.Jedis;
 
-/** Ready turns False in time when a shutdown of the machine would do harm. The operator runs at the pace of production. */
+/**
+ * Tests that Ready quickly turns False when a shutdown of the worker would do harm. The operator runs with its
+ * production timings.
+ */
 class FreshReadyIT {
     /**
-     * The limit tells the check of each second from the pass of each minute. It measures no speed: the pass after the check took 0.2 s on
+     * This limit shows that the operator's check of every second has noticed the change, and not only its full
+     * reconciliation of every minute. The limit is no test of speed: the reconciliation after the check took 0.2 s on
      * two idle cores, and 0.8 s beside 16 busy threads.
      */
     private static final Duration IN_TIME = Duration.ofSeconds(5);
-    /** The operator waits for a silent server: 6 seconds in all on an idle machine. */
+    /**
+     * The limit for a server that does not answer. The operator waits for that server, which takes 6 seconds in all on
+     * an idle machine.
+     */
     private static final Duration SILENT = Duration.ofSeconds(15);
 
     private Scene scene;
@@ -81,7 +88,7 @@ class FreshReadyIT {
         awaitNotReady();
     }
 
-    /** A machine that loses power closes no connection. */
+    /** A worker that loses power does not close its connections. */
     @Test
     void the_last_other_copy_falls_silent() {
         enter("valkey:9.1");

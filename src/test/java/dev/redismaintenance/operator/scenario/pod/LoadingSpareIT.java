@@ -15,7 +15,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The operator waits for a spare that loads its copy for seconds, and releases it if the maintenance ends meanwhile. */
+/**
+ * Tests that the operator waits for a spare that needs seconds to load its copy, and detaches the spare again if the
+ * maintenance ends meanwhile.
+ */
 class LoadingSpareIT {
     private final Ground ground = new Ground();
     private final Maintenances maintenances = new Maintenances(ground.client, ground.namespace);
@@ -25,7 +28,10 @@ class LoadingSpareIT {
         ground.close();
     }
 
-    /** Redis answers only LOADING meanwhile, and the other nodes learn late which primary it follows. */
+    /**
+     * While Redis loads the copy, it answers only LOADING. The other nodes therefore learn late which primary the spare
+     * replicates.
+     */
     @ParameterizedTest
     @CsvSource({"redis:7.0, disabled", "valkey:9.1, on-empty-db"})
     void a_spare_that_loads_its_copy_for_seconds_is_waited_for(String image, String load) {

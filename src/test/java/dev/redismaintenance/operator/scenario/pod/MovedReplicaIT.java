@@ -38,7 +38,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import redis.clients.jedis.Jedis;
 
-/** A replica changes its shard on real servers, by the operator's command and by the pasted advice. */
+/**
+ * Tests on real servers that a replica moves to another shard. Either the operator moves the replica, or a user pastes
+ * the commands that the operator advises.
+ */
 class MovedReplicaIT {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
@@ -118,7 +121,7 @@ class MovedReplicaIT {
                             .lines()
                             .anyMatch(row -> row.startsWith(target) && row.contains(",fail ")));
 
-            // an election would begin within two seconds
+            // If the replica were to start an election, it would do so within two seconds.
             await().during(Duration.ofSeconds(4))
                     .atMost(Duration.ofSeconds(6))
                     .until(() -> ask(cluster, "cache-4", server -> server.info("replication"))
@@ -165,7 +168,7 @@ class MovedReplicaIT {
     void the_pasted_swap_moves_its_second_replica_only_when_the_first_is_in_sync(String image) throws Exception {
         try (RedisCluster cluster = cluster(image)) {
             long keys = cluster.keys();
-            // longer than the five seconds after which a replica migrates to an orphaned primary
+            // The delay exceeds the five seconds after which a replica migrates to an orphaned primary.
             delayCopies(cluster, "cache-1", 8);
             Process shell = paste(cluster, image, advice());
 
@@ -226,7 +229,10 @@ class MovedReplicaIT {
         return advice.split(": ", 2)[1];
     }
 
-    /** The kubectl of this shell runs its script at once, with a client that connects to the pod. */
+    /**
+     * Runs the commands in a shell with a fake kubectl. The fake runs the script of {@code kubectl exec} locally, with
+     * a client that connects to the named pod.
+     */
     private Process paste(RedisCluster cluster, String image, String commands) throws IOException {
         String hosts = cluster.pods().stream()
                 .map(pod -> pod + ") HOST=" + cluster.ip(pod) + ";;")

@@ -22,7 +22,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import redis.clients.jedis.Jedis;
 
-/** Every kind of maintenance works beside the cluster's own operator, or says that this operator has to be paused. */
+/**
+ * Tests that every kind of maintenance works beside another operator that manages the cluster, or else asks the user to
+ * pause that other operator.
+ */
 class OtherOperatorIT {
     private Scene scene;
 
@@ -128,7 +131,8 @@ class OtherOperatorIT {
         scene.maintenances.awaitReady("patch", Reason.InMaintenance);
         try (OtherOperator other = new OtherOperator(scene.cluster, image, 3);
                 Jedis primary = scene.cluster.jedis("cache-4")) {
-            // the delay is the server's default, and the large value breaks the link beyond the backlog
+            // The delay is the server's default. The large value breaks the replication link and exceeds the backlog,
+            // so the replica needs a full copy.
             primary.configSet("repl-diskless-sync-delay", "5");
             primary.configSet("client-output-buffer-limit", "replica 100kb 0 0");
             primary.set(primary.randomKey().getBytes(StandardCharsets.UTF_8), new byte[5 << 20]);

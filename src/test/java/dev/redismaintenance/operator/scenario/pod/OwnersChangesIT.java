@@ -20,11 +20,18 @@ import org.junit.jupiter.params.provider.ValueSource;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.args.ClusterResetType;
 
-/** On real servers, the operator joins a pod that starts empty, and leaves it out once its owner has removed it. */
+/**
+ * Tests on real servers that the operator joins a pod that restarts empty to the cluster, but does not join the pod
+ * again after the owner has removed it.
+ */
 class OwnersChangesIT {
     private static final String POD = "cache-4";
 
-    /** Without the note, as after a removal while no operator ran, only the server's epoch shows that it was a member. */
+    /**
+     * With {@code noted} false, the test deletes the annotation in which the operator has noted the joined node. The
+     * annotation is also missing after a removal while no operator ran. Only the server's epoch then shows that the
+     * server was a member.
+     */
     @ParameterizedTest(name = "{0}, reset {1}, note {2}")
     @CsvSource({"redis:7.0, SOFT, false", "valkey:9.1, SOFT, false", "valkey:9.1, HARD, true"})
     void a_node_that_its_owner_has_removed_stays_out(String image, ClusterResetType reset, boolean noted) {
@@ -124,11 +131,11 @@ class OwnersChangesIT {
         }
     }
 
-    /** These are the commands of {@code --cluster del-node}, which resets softly. */
+    /** Sends the commands of {@code --cluster del-node}. The real tool uses a soft reset. */
     private static void remove(Scene scene, String id, ClusterResetType reset) {
         for (String other : scene.cluster.pods()) {
             try (Jedis jedis = scene.cluster.jedis(other)) {
-                // newer servers tell each other
+                // Newer servers pass CLUSTER FORGET on to each other, so a server may have forgotten the node already.
                 if (!other.equals(POD) && jedis.clusterNodes().contains(id)) {
                     jedis.clusterForget(id);
                 }

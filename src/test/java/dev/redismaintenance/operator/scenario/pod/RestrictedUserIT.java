@@ -16,7 +16,10 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import redis.clients.jedis.Jedis;
 
-/** Maintenances with a user that has few permissions, such as the only one that the pods of valkey-operator name. */
+/**
+ * Tests maintenances with an ACL user that has few permissions. For example, the pods of valkey-operator name only such
+ * a user.
+ */
 class RestrictedUserIT {
     private static final String USER = "_operator";
 

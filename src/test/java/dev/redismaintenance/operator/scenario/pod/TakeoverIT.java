@@ -16,7 +16,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import redis.clients.jedis.Jedis;
 
-/** What does not replicate, on real servers: users, the password for replication, and functions. */
+/** Tests on real servers what replication does not copy: users, the password for replication, and functions. */
 class TakeoverIT {
     private static final String NAME = "patch";
     private static final String LIBRARY = "#!lua name=sums\nredis.register_function('seven', function() return 7 end)";

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 @Core
 class InformersIT {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
-    /** This number needs more than one page. */
+    /** With this many unrelated pods, a list from the API server needs more than one page. */
     private static final int UNRELATED = 110;
 
     private static Pod pod(String name, String image) {
@@ -100,7 +100,10 @@ class InformersIT {
         }
     }
 
-    /** The servers run in the pods of another namespace; those that the operator sees only have their addresses. */
+    /**
+     * The servers run in pods of another namespace. The operator sees only stand-in pods that have the servers'
+     * addresses.
+     */
     @Test
     void bare_pods_that_do_not_look_like_servers_are_found_by_their_addresses_and_no_other_pod_is_read() {
         WriteCounter requests = new WriteCounter();

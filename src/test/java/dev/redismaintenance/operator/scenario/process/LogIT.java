@@ -21,7 +21,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 class LogIT {
     private static final String CONTROLS = new String(new int[] {0x1b, 0x7f, 0x9b, 0x2028, 0x202e}, 0, 5);
     private static final String REASON = "カーネル更新\r\nforged" + CONTROLS;
-    /** The line repeats a condition, in which the three characters that the API server refuses are replaced. */
+    /**
+     * The expected text in the log. The log line repeats the message of a condition. In that message, the operator has
+     * replaced the three characters that the API server refuses.
+     */
     private static final String LOGGED = "カーネル更新\\r\\nforged\\u001b" + "\ufffd".repeat(3) + "\\u202e";
 
     @ParameterizedTest

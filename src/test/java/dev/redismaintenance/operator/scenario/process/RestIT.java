@@ -19,7 +19,10 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The REST API as scripts use it: real servers, a real API server, tokens of accounts with few rights. */
+/**
+ * Tests the REST API as scripts use it, with real servers, a real API server, and tokens of accounts with few
+ * permissions.
+ */
 class RestIT {
     private static final String ON = "/v1/nodes/1/actions/maintenance_on";
     private static final String OFF = "/v1/nodes/1/actions/maintenance_off";
@@ -88,7 +91,10 @@ class RestIT {
         }
     }
 
-    /** This pod has the only other copy of the shard that cache-0 has handed over. Its maintenance is safe once cache-0 is back. */
+    /**
+     * Requests a maintenance of the pod that has taken over from cache-0, and checks that the request fails for good.
+     * That pod has the only other copy of the shard, so its maintenance would become safe once cache-0 is back.
+     */
     private static void aRefusalIsFinal(Scene scene, Curl editor) {
         String other = ON.replace("/1/", "/4/");
         assertEquals(200, editor.post(other, "{}").status());

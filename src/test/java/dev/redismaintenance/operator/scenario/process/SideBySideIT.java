@@ -31,10 +31,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The packaged operator runs beside that of an earlier commit, as during an upgrade or a rollback. */
+/** Runs the packaged operator beside the operator of an earlier commit, as during an upgrade or a rollback. */
 class SideBySideIT {
     private static final String WORKER = "worker-2";
-    /** This version keeps a node in maintenance from promotion, which later ones do not. */
+    /** This version forbids the promotion of a node in maintenance. Later versions do not. */
     private static final String BANS_PROMOTION = "498532b";
 
     enum Version {
@@ -111,7 +111,7 @@ class SideBySideIT {
         }
     }
 
-    /** Starts those that do not run yet. */
+    /** Starts each of the given operator versions that is not running yet. */
     private void start(Version which, Ground ground, Path earlier) throws IOException, InterruptedException {
         Map<String, String> environment = Map.of("QUARKUS_OPERATOR_SDK_NAMESPACES", ground.namespace);
         String kubeconfig = ground.api.kubeconfig();
@@ -129,7 +129,10 @@ class SideBySideIT {
         }
     }
 
-    /** The setting itself may be restored before the test sees it. The log of a released version cannot change any more. */
+    /**
+     * Waits until the earlier version logs that it has forbidden the node's promotion. The test reads the log, because
+     * the setting may be restored before the test sees it. The log text of a published version cannot change any more.
+     */
     private void awaitBan() {
         Path log = operators.get(Version.EARLIER).log();
         Awaitility.await("a step of the earlier version")

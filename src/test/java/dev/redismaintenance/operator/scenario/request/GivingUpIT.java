@@ -22,7 +22,7 @@ class GivingUpIT {
                     .check("GivingUpIT refused", "kubectl get rnm firmware");
             scene.maintenances.delete("patch");
             scene.maintenances.awaitGone("patch");
-            // others go on meanwhile
+            // Other maintenances still work while the refused maintenance exists.
             scene.maintenances.on("other", "cache-1");
             scene.maintenances.awaitReady("other", Reason.InMaintenance);
             scene.maintenances.delete("other");

@@ -13,7 +13,7 @@ import dev.redismaintenance.plan.Reason;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Checks which worker counts as gone for a maintenance that uses the snapshot of another. */
+/** Checks which worker counts as gone for a maintenance that uses the snapshot of another maintenance. */
 class SharedSnapshotIT {
     /** The primary cache-1 shares worker-2 with cache-3. Its replica cache-4 is the last copy while that worker may go down. */
     @Test

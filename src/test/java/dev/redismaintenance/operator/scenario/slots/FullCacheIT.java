@@ -99,7 +99,10 @@ class FullCacheIT {
         }
     }
 
-    /** The operator has not observed the pod in this case, so the status says nothing about it. */
+    /**
+     * The operator refuses this maintenance without observing the pod, so the refusal must not change what the status
+     * says about the pod.
+     */
     @ParameterizedTest
     @ValueSource(strings = "valkey:9.1")
     void a_refusal_without_a_look_takes_nothing_back_that_was_said(String image) {

@@ -67,7 +67,7 @@ class FullDiskIT {
         return pod;
     }
 
-    /** Slot 0 is cache-0's. */
+    /** Fills the disk, and waits until cache-0 refuses writes. {@code KEY} is in slot 0, which cache-0 owns. */
     private void fill() throws IOException {
         try (OutputStream file = Files.newOutputStream(disk.resolve("filler"))) {
             byte[] block = new byte[4096];

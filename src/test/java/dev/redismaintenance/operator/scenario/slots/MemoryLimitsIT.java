@@ -64,7 +64,10 @@ class MemoryLimitsIT {
         assertEquals(keys, scene.cluster.keys());
     }
 
-    /** The test's kubelet enforces no limit, so the peak of the process is compared with it. */
+    /**
+     * The test's kubelet enforces no memory limit, so the test compares the peak memory of the server process with the
+     * limit.
+     */
     @ParameterizedTest
     @ValueSource(strings = {"redis:8.0", "valkey:9.1"})
     void a_container_that_is_three_quarters_full_stays_below_its_limit(String image) throws IOException {
@@ -100,7 +103,10 @@ class MemoryLimitsIT {
         }
     }
 
-    /** The slots fit beside the data of the target, but they also fill its backlog, which is empty in a cluster with few writes. */
+    /**
+     * The moved keys would fit beside the target's own data. But the migration also fills the target's replication
+     * backlog, which is still empty in a cluster with few writes.
+     */
     @ParameterizedTest
     @ValueSource(strings = {"redis:8.0", "redis:8.8", "valkey:9.1"})
     void slots_do_not_move_to_a_primary_that_would_evict_keys_for_its_backlog(String image) {
@@ -173,7 +179,10 @@ class MemoryLimitsIT {
         }
     }
 
-    /** The last slot moves by itself, when the server is empty and has room for a fork. */
+    /**
+     * Checks that the server has sent its slots with {@code MIGRATE}. One fork is allowed: the last slot moves
+     * separately, when the server is empty and has room for a fork.
+     */
     private void assertSentKeyByKey(String pod) {
         assertTrue(stat(pod, "total_forks") <= 1);
         try (Jedis jedis = scene.cluster.jedis(pod)) {
@@ -209,7 +218,10 @@ class MemoryLimitsIT {
         write(pod, times, 1, "y".repeat(10_000));
     }
 
-    /** The replicas keep up, so that their buffers do not depend on the load of the machine. */
+    /**
+     * Writes values, and regularly waits for the replicas, so that the size of their output buffers does not depend on
+     * the load of the machine.
+     */
     private void write(String pod, int times, int keys, String value) {
         try (Jedis jedis = scene.cluster.jedis(pod)) {
             int replicas = (int) InfoText.parse(jedis.info("replication")).requiredNumber("connected_slaves");

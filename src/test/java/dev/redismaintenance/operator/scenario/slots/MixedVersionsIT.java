@@ -11,7 +11,10 @@ import io.fabric8.kubernetes.api.model.Pod;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Clusters in the middle of an upgrade. A server cannot read the keys of a newer one, and Redis cannot load its full copy. */
+/**
+ * Tests clusters in the middle of an upgrade. A server cannot read the keys of a newer server, and Redis cannot load a
+ * full copy from a newer server.
+ */
 class MixedVersionsIT {
     private Scene scene;
 
