@@ -14,7 +14,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The version in pom.xml is the source. Chart, kustomizations and docs have copies, because they work without a build. */
+/**
+ * Checks that the chart, the kustomizations and the docs have the version of pom.xml. These files contain copies of the
+ * version, because they must work without a build.
+ */
 class VersionTest {
     private static final String NUMBER = "(\\d+\\.\\d+\\.\\d+(?:-\\w+(?:\\.\\d+)*)?)";
 

@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** The API server writes defaults into every object, and an older operator fails on a field that it does not know. */
+/**
+ * Checks that fields added after the first release have no default in the CRD. The API server writes defaults into
+ * every object, and an older operator fails on a field that it does not know.
+ */
 class CrdDefaultsTest {
     /** The fields of the first release, 6dd4899. */
     private static final Set<String> FIRST = Set.of(

@@ -20,10 +20,15 @@ import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Only the packaged operator shows that Quarkus and the SDK use our client and our readiness check. No Redis server runs. */
+/**
+ * Tests the packaged operator when its connection to the API server is lost. Only the packaged operator shows that
+ * Quarkus and the SDK use our client and our readiness check. No Redis server runs.
+ */
 class LostConnectionIT {
     private static final Path JAR = Path.of(System.getProperty("operator.jar", "target/quarkus-app/quarkus-run.jar"));
-    /** The client itself replaces a watch after five minutes at the earliest. */
+    /**
+     * This limit is shorter than the five minutes after which the Kubernetes client would replace a watch by itself.
+     */
     private static final Duration PATIENCE = Duration.ofMinutes(2);
 
     private final ConditionFactory patiently = Awaitility.await().atMost(PATIENCE);

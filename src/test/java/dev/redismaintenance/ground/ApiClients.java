@@ -7,8 +7,9 @@ import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 
 /**
- * Builds the Kubernetes clients of tests. By default, each client starts a Vert.x that outlives it, and has Jackson inspect the model of
- * Kubernetes again. These clients share both.
+ * Builds the Kubernetes clients of tests, which all share one Vert.x instance and one JSON serializer. By default, each
+ * client would start its own Vert.x, which outlives the client, and Jackson would inspect the Kubernetes model again
+ * for each client.
  */
 public final class ApiClients {
     private static final Vertx VERTX = Vertx.vertx(new VertxOptions().setUseDaemonThread(true));

@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Argo CD's own comparison of a Git repository with an API server. It runs the repository server and its cache, but no controller, so it
- * changes nothing. The calling test is skipped where the program is missing.
+ * Lets the real Argo CD compare a Git repository with an API server. This class runs Argo CD's repository server and
+ * cache, but no controller, so nothing is changed. The calling test is skipped if Argo CD is not installed.
  */
 public final class ArgoCd implements AutoCloseable {
     private static final String LOOPBACK = "127.0.0.1";
@@ -71,7 +71,12 @@ public final class ArgoCd implements AutoCloseable {
     private final Path kubeconfig = sandbox.directory().resolve("kubeconfig");
     private final int port = FreePort.at(LOOPBACK);
 
-    /** @param application its name, which the objects must have as their label {@code app.kubernetes.io/instance} */
+    /**
+     * Starts Argo CD with a repository that contains these manifests.
+     *
+     * @param application the name of the application, which the objects must have in their label
+     *     {@code app.kubernetes.io/instance}
+     */
     public void start(ApiServer api, String application, String manifests) throws IOException, InterruptedException {
         Files.writeString(kubeconfig, api.kubeconfig());
         Path repository = sandbox.directory("repository");

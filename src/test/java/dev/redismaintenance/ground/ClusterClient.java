@@ -19,7 +19,7 @@ public final class ClusterClient implements AutoCloseable {
     private final TrafficClient client;
     private String lastError = "";
 
-    /** The value has text in place of bytes. */
+    /** The reply to a command, and the server that sent it. Byte arrays in the reply are converted to strings. */
     public record Answer(Object value, HostAndPort server) {}
 
     public ClusterClient(List<HostAndPort> seeds, JedisClientConfig access) {

@@ -18,8 +18,10 @@ public final class FreePort {
     private FreePort() {}
 
     /**
+     * Returns a port that is free at the address.
+     *
      * @param address a local address
-     * @param chosen earlier results, which look free until their programs listen
+     * @param chosen ports to avoid: earlier results of this method look free until their programs listen
      */
     public static int at(String address, int... chosen) {
         while (true) {

@@ -35,7 +35,11 @@ public final class PodController implements AutoCloseable {
         return thread;
     });
 
-    /** @param perMachine the number of pods that fit on a Kubernetes Node, as with required anti-affinity */
+    /**
+     * Starts the controller for one namespace.
+     *
+     * @param perMachine the number of pods that fit on a worker, as with required anti-affinity
+     */
     public PodController(KubernetesClient client, String namespace, int perMachine) {
         this.client = client;
         this.namespace = namespace;
@@ -59,7 +63,10 @@ public final class PodController implements AutoCloseable {
         timer.scheduleWithFixedDelay(this::reconcile, 0, EVERY_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    /** Adds an owner, for {@link ClusterSpec#pods}. The operator never evicts a pod without one. */
+    /**
+     * Gives the pod an owner reference, for use with {@link ClusterSpec#pods}. The operator never evicts a pod without
+     * an owner.
+     */
     public static Pod owned(Pod pod) {
         return new PodBuilder(pod)
                 .editMetadata()

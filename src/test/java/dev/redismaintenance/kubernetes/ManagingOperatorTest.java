@@ -9,7 +9,7 @@ import io.fabric8.kubernetes.api.model.apps.StatefulSetBuilder;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Tests that the operator of a pod is named, with the command that pauses it. */
+/** Tests that the message names the other operator that manages a pod, and the command that pauses that operator. */
 class ManagingOperatorTest {
     private static Pod pod(String version, String kind, String owner) {
         return new PodBuilder()

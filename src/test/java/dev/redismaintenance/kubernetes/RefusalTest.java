@@ -10,7 +10,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** These are the answers that a test cannot get from a real API server. {@code RefusedWritesIT} has the others. */
+/**
+ * Tests the refusals that a test cannot provoke from a real API server. {@code RefusedWritesIT} tests the other
+ * refusals.
+ */
 class RefusalTest {
     private static KubernetesException failure(String verb, int code, String message) {
         var status = new StatusBuilder().withCode(code).withMessage(message).build();

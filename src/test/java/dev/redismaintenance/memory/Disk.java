@@ -10,7 +10,10 @@ record Disk(Claim own, Map<NodeId, Claim> known, Map<Integer, Long> data, long o
         return new Disk(node.claim(), Map.copyOf(node.known), Map.copyOf(node.data), node.offset);
     }
 
-    /** Gives the node all of this but the ID, which the bus keeps. */
+    /**
+     * Loads the stored role, slots, peers and keys into the node. The node ID is not loaded here, because the simulated
+     * cluster bus manages the IDs.
+     */
     void loadInto(MemoryNode node, long now) {
         node.forgetAll();
         known.values().forEach(other -> node.hear(other, -1));

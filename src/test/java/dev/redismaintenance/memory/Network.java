@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** Leads each call to the cluster that has the address. A command that names servers of two clusters fails the test. */
+/**
+ * Routes each call of the operator to the simulated cluster that has the address. A command that names servers of two
+ * clusters fails the test.
+ */
 public final class Network {
     private final List<InMemoryCluster> clusters;
 

@@ -9,7 +9,10 @@ import java.util.List;
  * servers' true state and share no code with the planners.
  */
 final class OperatorRules {
-    /** The growth of memory by copy-on-write and the stream of a fork under heavy writes (measured, Valkey 9.1). */
+    /**
+     * The factor by which a fork under heavy writes increases a server's memory, through copy-on-write and the
+     * replication stream (measured, Valkey 9.1).
+     */
     private static final double WITH_FORK = 1.74;
 
     private final List<String> broken = new ArrayList<>();
@@ -35,7 +38,10 @@ final class OperatorRules {
                 node.name + " took over more than its container holds");
     }
 
-    /** Checks the fork only for a spare. A node of the same shard needs its copy with or without a maintenance. */
+    /**
+     * Checks that the node has the memory for a copy of the primary. The memory for the primary's fork is checked only
+     * if the node is a spare. A node of the same shard needs its copy with or without a maintenance.
+     */
     void copies(MemoryNode node, MemoryNode primary) {
         check(
                 holds(node.containerLimit, primary.containerLimit, primary.usedMemory),

@@ -55,17 +55,17 @@ public final class Scheduler {
         bound.put(pod, machine);
     }
 
-    /** The successors of this pod need so long to start. */
+    /** Sets how many seconds this pod needs to start whenever it is recreated. */
     public void startsIn(String pod, int seconds) {
         startSeconds.put(pod, seconds);
     }
 
-    /** A new pod becomes ready so long after its server has started. */
+    /** Sets how many seconds after the start of its server a new pod becomes ready. */
     public void readyAfter(int seconds) {
         probeSeconds = seconds;
     }
 
-    /** An evicted pod terminates for so long, while its server runs on. */
+    /** Sets for how many seconds an evicted pod is terminating. Its server keeps running during that time. */
     public void gracePeriod(int seconds) {
         graceSeconds = seconds;
     }
@@ -75,7 +75,7 @@ public final class Scheduler {
         chance = Optional.of(random);
     }
 
-    /** The next successor of the pod starts on this worker, if that can take it. */
+    /** The next time that the pod is recreated, it starts on this worker if the worker can take it. */
     public void preferOnce(String pod, String machine) {
         preferred.put(pod, machine);
     }
@@ -104,7 +104,10 @@ public final class Scheduler {
         budgets.compute(name, (same, before) -> new Budget(before.pods(), maxUnavailable));
     }
 
-    /** The budget also selects a pod whose controller has no scale, so it has the condition SyncFailed and allows nothing. */
+    /**
+     * Gives the budget the condition SyncFailed, so that the budget allows no disruption. That happens when a budget
+     * also selects a pod whose controller has no scale subresource.
+     */
     public void failSync(String name) {
         unsynced.add(name);
     }
@@ -156,7 +159,10 @@ public final class Scheduler {
         return pending || own.isEmpty() || (own.size() == 1 && allows(own.get(0), isHealthy(pod)));
     }
 
-    /** A budget whose sync fails keeps its last counts, and only {@code disruptionsAllowed} becomes 0 ({@code failSafe}). */
+    /**
+     * An unhealthy pod is judged by the budget's counts, even if the budget's sync fails. Kubernetes then keeps the
+     * last counts, and sets only {@code disruptionsAllowed} to 0 ({@code failSafe}).
+     */
     private boolean allows(String budget, boolean healthy) {
         DisruptionBudget.Counts counts = counts(budget);
         return healthy ? counts.allowed() >= 1 : counts.healthy() >= counts.desired();
@@ -213,7 +219,7 @@ public final class Scheduler {
         evicted.put(pod, startSeconds.getOrDefault(pod, START_SECONDS));
     }
 
-    /** Deletes a pod that gets no successor, as in a scale-down. */
+    /** Deletes a pod that is not recreated, as in a scale-down. */
     public void removeForGood(String pod) {
         pods.delete(pod);
         List.of(evicted, stopping, probed).forEach(timers -> timers.remove(pod));
@@ -227,14 +233,17 @@ public final class Scheduler {
         return pending(pod) && place(pod).isEmpty();
     }
 
-    /** Returns a worker that could take the pod if its own were cordoned. */
+    /** Returns another worker that could take the pod if the pod's present worker were cordoned. */
     public Optional<String> elsewhere(String pod) {
         return eligibleMachines(pod)
                 .filter(machine -> !machine.equals(pods.machineOf(pod)))
                 .findFirst();
     }
 
-    /** Returns the cordoned workers that would take a pod which no other worker takes. */
+    /**
+     * Returns the cordoned workers that could take this pending pod after an uncordon. The list is empty if another
+     * worker can take the pod now.
+     */
     public List<String> awaitedWorkers(String pod) {
         return Stream.concat(pods.machines().stream(), emptyMachines.stream())
                 .distinct()

@@ -28,7 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Creates the values of the product with defaults for the parts that most tests do not need. */
+/** Creates the operator's value objects for tests, with defaults for the fields that most tests do not need. */
 public final class Values {
     private Values() {}
 

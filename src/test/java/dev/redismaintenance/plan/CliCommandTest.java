@@ -19,7 +19,10 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the commands in a real shell, with a kubectl that runs its script at once and a client that prints what it receives. */
+/**
+ * Runs the generated commands in a real shell. A fake kubectl runs the script of {@code kubectl exec} locally, and a
+ * fake client prints what it receives.
+ */
 class CliCommandTest {
     @TempDir
     Path bin;

@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** A recorded replica is gone. Which of the present nodes has replaced it? */
+/** Tests which of the present nodes counts as the replacement of a recorded replica that is gone. */
 class RecordedNodesTest {
     private static final Member PRIMARY = node(0, "cache-0", "StatefulSet", Optional.empty(), SlotRanges.of(0, 99));
     private static final Member OTHER_PRIMARY =

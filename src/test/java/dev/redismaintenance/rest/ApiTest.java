@@ -161,7 +161,7 @@ class ApiTest {
                 answer::body);
         assertEquals(401 == status, answer.headers().containsKey("WWW-Authenticate"));
         assertFalse(answer.body().contains("-token"), answer::body);
-        // A missing permission shows only when the API server refuses the write.
+        // The REST API notices a missing permission only when the API server refuses the write.
         assertEquals(List.of(), rest.kubernetes.writes());
     }
 

@@ -13,7 +13,9 @@ class RequestDeadlineTest {
     private final Set<Object> timers = new HashSet<>();
     private long lastTimer;
 
-    /** A worker thread can send the answer before the event loop has reported the end of the request. */
+    /**
+     * A thread of Vert.x's worker pool can send the answer before the event loop has reported the end of the request.
+     */
     @ParameterizedTest
     @CsvSource({"true, false, 0", "true, true, 0", "false, false, 1", "false, true, 1"})
     void only_a_caller_that_has_logged_in_may_stay_idle_whichever_thread_reports_first(

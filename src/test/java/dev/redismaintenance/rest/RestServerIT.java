@@ -217,7 +217,10 @@ class RestServerIT {
         }
     }
 
-    /** The idle timeout would close these too, but only after {@link RawConnection} has given up. */
+    /**
+     * The server's idle timeout would also close these connections, but only after the read timeout of
+     * {@link RawConnection} has failed the test.
+     */
     @Test
     void a_connection_without_a_valid_token_is_closed_whenever_its_next_request_is_late() throws IOException {
         try (RawConnection silent = rest.connect();
@@ -242,8 +245,8 @@ class RestServerIT {
     @Test
     void a_complete_request_is_answered_even_if_that_takes_longer_than_the_time_to_send_it() throws IOException {
         try (RawConnection waiting = rest.connect()) {
-            // The fake's methods are synchronized, so its monitor blocks the worker until the later connection has
-            // expired.
+            // The methods of the fake API server are synchronized. Holding its monitor therefore blocks the request's
+            // thread until the later connection has expired.
             synchronized (rest.kubernetes) {
                 waiting.send(RestFixture.request("GET /v1/actions", "", LOGIN));
                 try (RawConnection later = rest.connect()) {
@@ -259,7 +262,7 @@ class RestServerIT {
         ExecutorService clients = Executors.newCachedThreadPool();
         CompletionService<Response> responses = new ExecutorCompletionService<>(clients);
         try {
-            // The fake's methods are synchronized, so its monitor blocks every worker.
+            // The methods of the fake API server are synchronized, so holding its monitor blocks every request thread.
             synchronized (rest.kubernetes) {
                 for (int i = 0; i < 21; i++) {
                     responses.submit(() -> rest.call("GET", "/v1/actions", ""));

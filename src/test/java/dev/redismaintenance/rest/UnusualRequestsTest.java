@@ -16,7 +16,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Checks the responses to unusual and malformed requests, where the defaults of vertx-web would give other ones. */
+/**
+ * Checks the responses to unusual and malformed requests, for which the defaults of vertx-web would give different
+ * responses.
+ */
 class UnusualRequestsTest {
     private static final String LOGIN = "Authorization: Bearer " + FakeApiServer.ADMIN;
     private static final String ON = "POST /v1/nodes/2/actions/maintenance_on";

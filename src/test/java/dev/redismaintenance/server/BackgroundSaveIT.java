@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Which servers save after slots have arrived, and which are left alone. */
+/** Tests on which servers the operator starts a background save after they have received slots. */
 class BackgroundSaveIT {
     private final JedisSlotWork work = new JedisSlotWork();
 

@@ -24,7 +24,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Valkey 9 with a module that does not declare support for atomic migrations, like the modules of valkey-bundle. */
+/**
+ * Tests Valkey 9 with a module that does not declare support for atomic migrations, like the modules of valkey-bundle.
+ */
 class ModulesIT {
     private final Exchange exchange = new Exchange(Duration.ofSeconds(2), Duration.ofSeconds(10));
 
@@ -72,7 +74,8 @@ class ModulesIT {
             assertEquals(
                     MoveWay.KEY_BY_KEY,
                     new JedisServers().report(cluster.source.endpoint()).way());
-            // without that check, the server's refusal decides
+            // If the operator starts an atomic migration anyway, the server's refusal must name the module as the
+            // cause.
             try (Line source = exchange.open(cluster.source.endpoint());
                     Line target = exchange.open(cluster.target.endpoint())) {
                 ServerException refusal = Refused.as(

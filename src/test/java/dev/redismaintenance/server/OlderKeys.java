@@ -10,7 +10,7 @@ public final class OlderKeys {
 
     private OlderKeys() {}
 
-    /** Converts the PEM of a PKCS#8 key that Java wrote. An EC key then does not name its curve. */
+    /** Converts the PEM of a PKCS#8 key that Java wrote. A converted EC key does not name its curve. */
     public static String of(String pkcs8Pem) {
         byte[] key = inside(Base64.getMimeDecoder().decode(pkcs8Pem.replaceAll("-----.*-----", "")));
         // PKCS#1 has version 0, SEC 1 has version 1

@@ -23,7 +23,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import redis.clients.jedis.Jedis;
 
-/** What the servers tell about their users, modules and functions, and what the operator's commands do to them. */
+/**
+ * Tests what real servers report about their users, modules and functions, and how the operator's commands change
+ * these.
+ */
 class ProfileIT {
     private final JedisServers servers = new JedisServers();
 

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The annotation in which a repair is stored. */
+/** Tests the format of the annotation in which the operator stores a repair. */
 class RepairTextTest {
     private static final String A = "a".repeat(40);
     private static final String B = "b".repeat(40);

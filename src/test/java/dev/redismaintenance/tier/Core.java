@@ -6,7 +6,9 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 import org.junit.jupiter.api.Tag;
 
-/** An integration test that {@code make test} runs. The others run only in {@code make test-all}. */
+/**
+ * Marks an integration test that {@code make test} runs. All other integration tests run only in {@code make test-all}.
+ */
 @Tag("core")
 @Target({ElementType.TYPE, ElementType.METHOD})
 @Retention(RetentionPolicy.RUNTIME)

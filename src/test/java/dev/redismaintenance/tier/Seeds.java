@@ -12,11 +12,12 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * The seeds of a property test. Each {@link Tier} takes its share of them. System properties change the choice: {@code properties.seed}
- * runs one case, {@code properties.first} starts at another seed, and {@code properties.cases} sets the number.
+ * Provides the seeds of a property test. Each {@link Tier} runs its share of the seeds. System properties change the
+ * choice: {@code properties.seed} runs one case, {@code properties.first} starts at another seed, and
+ * {@code properties.cases} sets the number of cases.
  *
  * @param failedOnce seeds that have found a bug; every tier runs them
- * @param least no tier takes fewer random cases
+ * @param least the minimum number of random cases in every tier
  */
 public record Seeds(long first, int cases, List<Long> failedOnce, int least) {
     /** In a smaller sample, the share of cases that reach a state is too random to check. */
@@ -26,9 +27,13 @@ public record Seeds(long first, int cases, List<Long> failedOnce, int least) {
         return new Seeds(first, cases, List.of(failedOnce), 1);
     }
 
-    /** Checks all cases in parallel. A failure names its seed, and has the later failures as suppressed ones. */
+    /**
+     * Checks all cases in parallel. The first failure is thrown with its seed, and carries the later failures as
+     * suppressed exceptions.
+     */
     public void forAll(LongConsumer property) {
-        // The calling thread throws: ForkJoinTask would replace an error of another thread by one without a message.
+        // The failures are collected and thrown by the calling thread. ForkJoinTask would replace an error from another
+        // thread with an error that has no message.
         List<AssertionError> failures = selected().parallelStream()
                 .flatMap(seed -> failure(property, seed).stream())
                 .toList();
@@ -48,9 +53,10 @@ public record Seeds(long first, int cases, List<Long> failedOnce, int least) {
     }
 
     /**
-     * Like {@link #forAll}, and fails if too few cases reach the state that the property is about: it would hold without them, too.
+     * Checks all cases like {@link #forAll}, and also fails if too few cases reach the state that the property is
+     * about. Otherwise, the test could pass without ever checking that state.
      *
-     * @param property returns whether the case reached that state
+     * @param property checks one seed, and returns whether the case reached that state
      */
     public void forAllReaching(double leastShare, LongPredicate property) {
         AtomicInteger reached = new AtomicInteger();

@@ -6,8 +6,9 @@ import org.junit.jupiter.api.extension.LifecycleMethodExecutionExceptionHandler;
 import org.opentest4j.TestAbortedException;
 
 /**
- * Keeps a test skipped when a missing program has ended its set-up. JUnit still runs the tear-down, which then finds no fixture to close
- * and would turn the skip into an error. {@code META-INF/services} registers this for all tests.
+ * Keeps a test skipped when its set-up was aborted because a program is missing. JUnit still runs the tear-down, which
+ * then finds no fixture to close and would turn the skip into an error. {@code META-INF/services} registers this class
+ * for all tests.
  */
 public final class SkippedSetUp implements LifecycleMethodExecutionExceptionHandler {
     @Override

@@ -3,7 +3,7 @@ package dev.redismaintenance.tier;
 import java.util.List;
 import java.util.Locale;
 
-/** The extent of a test run. The Maven profiles {@code short} and {@code long} select one. */
+/** Says how much of the tests a run executes. The Maven profiles {@code short} and {@code long} select a tier. */
 public enum Tier {
     /** {@code make test-fast} and {@code make test}. */
     SHORT(60, 17),
@@ -24,7 +24,10 @@ public enum Tier {
         return valueOf(System.getProperty("tests.tier", "all").toUpperCase(Locale.ROOT));
     }
 
-    /** Returns the distance between the calls at which a replayed maintenance is interrupted. The cost of a replay at each is quadratic. */
+    /**
+     * Returns n, where a test that replays a maintenance interrupts the operator only at every n-th call. One replay
+     * for every call would take time that grows with the square of the number of calls.
+     */
     public int interruptionStride() {
         return interruptionStride;
     }

@@ -22,7 +22,7 @@ import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Three pods with different clocks read and write in any order, in simulated time. */
+/** Simulates three operator pods with different clocks, which read and write the webhook's credentials in any order. */
 class CredentialPlannerTest {
     private static final Instant BEGIN = Instant.parse("2026-01-01T00:00:00Z");
     private static final Timing TIMING = new Timing(
@@ -48,7 +48,10 @@ class CredentialPlannerTest {
             pass(Duration.ofMinutes(1), false);
         }
 
-        /** Each call of {@link #advance} is one request. An object's identity stands for its resource version. */
+        /**
+         * A simulated operator pod. Each call of {@link #advance} is one request to the API server. The identity of a
+         * Java object stands for its resourceVersion.
+         */
         final class Pod {
             final int skewSeconds;
             Credentials served = Credentials.NONE;
@@ -103,7 +106,12 @@ class CredentialPlannerTest {
             }
         }
 
-        /** @param withoutGap every pod must answer an API server whose configuration is up to ten seconds old */
+        /**
+         * Lets the pods run for the given time.
+         *
+         * @param withoutGap whether every pod must always be able to answer an API server whose webhook configuration
+         *     is up to ten seconds old
+         */
         void pass(Duration time, boolean withoutGap) {
             for (int second = 0; second < time.toSeconds(); second++) {
                 now = now.plusSeconds(1);
@@ -138,8 +146,9 @@ class CredentialPlannerTest {
             cluster.pass(Duration.ofMinutes(45), true);
 
             assertEquals(3, cluster.issued);
-            // The start takes two writes, a renewal eight, and each of the four new periods one.
-            // Each new key may take one more: a pod with a slow clock writes its token for the period before.
+            // The start takes two writes, each renewal takes eight, and each of the four new token periods takes one.
+            // Each new key may take one more write, because a pod with a slow clock writes its token for the previous
+            // period.
             assertTrue(cluster.writes <= 2 + 2 * 8 + 4 + cluster.issued, cluster.writes + " writes");
         });
     }

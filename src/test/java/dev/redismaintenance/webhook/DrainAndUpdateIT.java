@@ -34,7 +34,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.Jedis;
 
-/** The way of production: a real API server calls the webhook of the packaged operator, which hands real servers over. */
+/**
+ * Tests the same path as in production: a real API server calls the webhook of the packaged operator, and the operator
+ * fails over real servers.
+ */
 class DrainAndUpdateIT {
 
     private static final String WORKER = "worker-2";
@@ -109,7 +112,8 @@ class DrainAndUpdateIT {
             Kubernetes kubernetes = new Fabric8Kubernetes(ground.client);
             PodFacts primary = kubernetes.pod(ground.namespace, "cache-1").orElseThrow();
 
-            // 76956e47 released a pod of no cluster in this way, without an annotation
+            // Version 76956e47 released a pod that belonged to no cluster with only this label, and without an
+            // annotation.
             ground.client
                     .pods()
                     .inNamespace(ground.namespace)
@@ -143,7 +147,10 @@ class DrainAndUpdateIT {
         }
     }
 
-    /** VPA and the descheduler ask only once in minutes, so each attempt has to be answered by itself. */
+    /**
+     * The Vertical Pod Autoscaler and the descheduler repeat an eviction only after minutes, so the webhook has to
+     * reach its decision within a single call.
+     */
     @Test
     void a_released_replica_that_is_silent_leaves_on_the_word_of_its_primary(@TempDir Path directory) throws Exception {
         try (Ground ground = new Ground();
@@ -171,7 +178,7 @@ class DrainAndUpdateIT {
         }
     }
 
-    /** Repeats the request until it passes. The server must be a replica by then. */
+    /** Repeats the request until the webhook allows it. The pod's server must be a replica by then. */
     private void stop(RedisCluster cluster, String pod, Runnable request) {
         String id = cluster.nodeId(pod);
         patiently.until(() -> isAdmitted(request));
@@ -214,7 +221,10 @@ class DrainAndUpdateIT {
                 && installed.second().get().getWebhooks().isEmpty());
     }
 
-    /** No controller runs, so the test gives the StatefulSet a new revision, which all pods but one have. */
+    /**
+     * Gives the StatefulSet a new revision, and labels all pods except cache-2 as updated. The test does this itself,
+     * because no controller runs.
+     */
     private static void update(Ground ground) {
         Stream.of(0, 1, 3, 4, 5).forEach(ordinal -> label(ground, "cache-" + ordinal, REVISION, "v2"));
         ground.client

@@ -64,7 +64,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The second configuration at a real API server, with the chart's permissions and policies. The pods run no server. */
+/**
+ * Tests the second webhook configuration, which fails closed, on a real API server with the chart's permissions and
+ * policies. The pods run no server.
+ */
 class FailClosedIT {
     private static final Timing QUICK =
             new Timing(Duration.ofMillis(200), Duration.ofSeconds(3), Duration.ofDays(10_000), Duration.ofDays(1));
@@ -216,7 +219,8 @@ class FailClosedIT {
     @Test
     void a_hold_is_entered_without_waiting_for_the_next_check() throws InterruptedException {
         FailClosedSource source = source(FailClosed.Held);
-        // The API server needs a moment to notice the new permissions, and the slow pod tries only once.
+        // The API server needs a moment to notice the new permissions. A pod with short intervals waits for that first,
+        // because the pod with the one-hour interval tries only once.
         installed.stop(start(source, QUICK));
         start(source, new Timing(Duration.ofHours(1), QUICK.settle(), QUICK.tokenPeriod(), QUICK.lifetime()));
 
@@ -240,7 +244,8 @@ class FailClosedIT {
         maintenance.getSpec().setPodName("cache-1");
         NodeMaintenance created = ground.client.resource(maintenance).create();
 
-        // The cache has not heard of the maintenance, so only the fresh read keeps the entry.
+        // The cache does not contain the maintenance yet. Only the operator's direct read from the API server keeps the
+        // StatefulSet in the fail-closed configuration.
         pod("cache-1").delete();
         pod("queue-0").delete();
         awaitSelected(cache);
@@ -262,7 +267,7 @@ class FailClosedIT {
         });
     }
 
-    /** The caches watch another API server, whose namespace is still empty. */
+    /** To simulate lagging caches, the informers watch another API server, whose namespace is empty. */
     @Test
     void a_pod_whose_caches_lag_removes_only_what_the_api_server_confirms() throws InterruptedException {
         askToLeave("cache-0");
@@ -351,7 +356,7 @@ class FailClosedIT {
     @Test
     void of_three_hundred_calls_at_once_none_fails() throws Exception {
         int evictions = 150;
-        // The test is about limits and not about speed, so the calls get the longest time.
+        // The test is about limits and not about speed, so the webhook gets the longest timeout that Kubernetes allows.
         Ground.edit(installed.configuration(), configuration -> {
             configuration.getWebhooks().get(0).setTimeoutSeconds(30);
             return configuration;

@@ -41,8 +41,8 @@ import java.util.function.Function;
 import org.awaitility.Awaitility;
 
 /**
- * The chart's webhook objects at a real API server, for the pods of one namespace. The Service leads to loopback, where {@link #start}
- * runs the webhook with the chart's permissions.
+ * Installs the chart's webhook objects on a real API server, for the pods of one namespace. The Service points to the
+ * loopback address, where {@link #start} runs the webhook with the chart's permissions.
  */
 public final class InstalledWebhook implements AutoCloseable {
     private static final String PROBE = "webhook-probe";
@@ -127,7 +127,7 @@ public final class InstalledWebhook implements AutoCloseable {
         }
     }
 
-    /** Starts the webhook of one operator pod, and returns when the API server calls it. */
+    /** Starts the webhook of one operator pod, and waits until the API server calls that webhook. */
     public Webhook start(Function<Disruption, Optional<String>> policy) {
         return ready(launch(policy, WebhookSettings.Timing.DEFAULT, Optional.empty()));
     }
@@ -168,7 +168,10 @@ public final class InstalledWebhook implements AutoCloseable {
         return webhook;
     }
 
-    /** Lets the Service lead to a webhook that the test runs itself, such as that of the packaged operator. */
+    /**
+     * Adds an endpoint to the Service, for a webhook that the test runs itself, such as the webhook of the packaged
+     * operator.
+     */
     public void addEndpoint(int port) {
         proxy.endpoints.add(port);
     }
@@ -199,7 +202,10 @@ public final class InstalledWebhook implements AutoCloseable {
         }
     }
 
-    /** Sends the operator's own dry run, which a held pod refuses. Returns the message of the answer. */
+    /**
+     * Sends a dry-run eviction as the operator's own account, and returns the message of the answer. The webhook
+     * refuses this dry run for a pod that it would hold.
+     */
     String probe(String pod) {
         var config = new ConfigBuilder(admin.getConfiguration())
                 .withImpersonateUsername("system:serviceaccount:" + home + ":" + Chart.NAME)
@@ -223,7 +229,7 @@ public final class InstalledWebhook implements AutoCloseable {
         return ports.get(webhook);
     }
 
-    /** Takes the pod out of the Service, as Kubernetes does with one that terminates. */
+    /** Removes the webhook from the endpoints of the Service, as Kubernetes does with a terminating pod. */
     void removeEndpoint(Webhook webhook) {
         proxy.endpoints.remove(/* element */ ports.get(webhook));
     }
@@ -266,7 +272,7 @@ public final class InstalledWebhook implements AutoCloseable {
         return configuration().get().getWebhooks().get(0).getClientConfig();
     }
 
-    /** Puts the chart's object in place of the stored one, as {@code helm upgrade --force} does. */
+    /** Replaces the stored object with the chart's object, as {@code helm upgrade --force} does. */
     void replace(Class<? extends HasMetadata> kind) {
         Awaitility.await().atMost(PATIENCE).ignoreExceptions().until(() -> {
             Resource<? extends HasMetadata> resource =

@@ -20,7 +20,10 @@ final class PackagedOperator {
 
     private PackagedOperator() {}
 
-    /** Returns at once. The API server calls the operator when it has registered itself. */
+    /**
+     * Starts the operator, and does not wait for it. The API server calls the webhook once the operator has registered
+     * itself.
+     */
     static OperatorRun serving(Ground ground, InstalledWebhook installed, Path directory) throws IOException {
         int port = InstalledWebhook.freePort();
         installed.addEndpoint(port);

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** Policies for tests. */
+/** Creates simple {@link DisruptionPolicy} objects for tests. */
 public final class Policies {
 
     private Policies() {}

@@ -24,7 +24,7 @@ public final class Reviews {
         return review(namespace, pod, user, "\"operation\":\"DELETE\"", "null", stored);
     }
 
-    /** Both pods are JSON. */
+    /** Returns the review of a resize. {@code before} and {@code after} are the pod as JSON. */
     public static String resize(String namespace, String pod, String before, String after) {
         return review(
                 namespace,

@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Stands in for kube-proxy on loopback: each new connection goes to the next endpoint, and an open one stays where it is. */
+/**
+ * Imitates kube-proxy on the loopback address. Each new connection goes to the next endpoint, and an open connection
+ * stays with its endpoint.
+ */
 final class ServiceProxy implements AutoCloseable {
     static final String HOST = "127.0.0.1";
 
@@ -49,7 +52,10 @@ final class ServiceProxy implements AutoCloseable {
                 });
     }
 
-    /** Holds back what the endpoints send on each open connection, its end included, until the caller sends. So the two cross. */
+    /**
+     * Delays everything that the endpoints send on the open connections, including the close, until the caller sends
+     * its next request. The caller thus sends that request on a connection that the endpoint has already closed.
+     */
     void delayUntilNextRequest() {
         open.forEach(NetSocket::pause);
     }

@@ -66,7 +66,7 @@ public final class WebhookConnection implements AutoCloseable {
         socket.getOutputStream().write(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Returns whether neither a byte nor the end of the connection comes within this time. */
+    /** Returns whether the connection stays open for this time without receiving a byte. */
     boolean staysSilentFor(Duration time) throws IOException {
         socket.setSoTimeout((int) time.toMillis());
         try {
@@ -96,7 +96,7 @@ public final class WebhookConnection implements AutoCloseable {
                 new String(body, StandardCharsets.UTF_8));
     }
 
-    /** Waits for the next byte, and returns whether the end of the connection came instead. */
+    /** Waits for the next byte, and returns true if the server closes the connection instead. */
     boolean ends() throws IOException {
         return input.read() < 0;
     }

@@ -53,7 +53,10 @@ class WebhookIT {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final Timing QUICK =
             new Timing(Duration.ofMillis(200), Duration.ofSeconds(6), Duration.ofSeconds(8), Duration.ofDays(1));
-    /** No new token is due during a test, so only a watch or polling can lead to a repair. */
+    /**
+     * With this timing, no new token is due during a test. Only a watch or polling can then make the webhook repair its
+     * objects.
+     */
     private static final Timing LASTING_TOKEN =
             new Timing(QUICK.poll(), QUICK.settle(), Duration.ofDays(10_000), QUICK.lifetime());
 
@@ -230,7 +233,8 @@ class WebhookIT {
     void a_call_with_a_wrong_token_does_not_reach_the_policy() {
         install("Fail");
         Timing slow = new Timing(Duration.ofHours(1), QUICK.settle(), Duration.ofHours(1), QUICK.lifetime());
-        // The API server needs a moment to notice the new permissions, and the slow pod tries only once.
+        // The API server needs a moment to notice the new permissions. A pod with short intervals waits for that first,
+        // because the slow pod tries only once.
         installed.stop(installed.ready(launch(QUICK)));
         installed.ready(launch(slow));
 
@@ -247,7 +251,8 @@ class WebhookIT {
     @Test
     void two_pods_renew_certificate_and_token_without_a_failed_call_and_log_neither() {
         install("Fail");
-        // For a pod that issues longer lifetimes, the certificate of the first pod is due.
+        // The second pod is configured for longer certificate lifetimes, so it considers the first pod's certificate
+        // due for renewal.
         Timing longLived = new Timing(QUICK.poll(), QUICK.settle(), QUICK.tokenPeriod(), Duration.ofDays(30));
         try (LogTape log = new LogTape()) {
             installed.ready(launch(QUICK));
@@ -367,7 +372,7 @@ class WebhookIT {
         assertHeld();
     }
 
-    /** The second case is the control: a pod that is killed closes its connections without a word. */
+    /** The second case is the control: a killed pod closes its connections without announcing the close first. */
     @ParameterizedTest
     @CsvSource({"true, 429", "false, 500"})
     void a_call_that_crosses_the_end_of_its_connection_is_repeated_at_the_other_pod(boolean orderly, int code)

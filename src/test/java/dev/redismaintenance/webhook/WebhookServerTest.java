@@ -169,7 +169,10 @@ class WebhookServerTest {
                         .status());
     }
 
-    /** kubectl repeats an eviction every five seconds, and the API server then takes a connection that it has opened in reserve. */
+    /**
+     * kubectl repeats an eviction every five seconds. The API server then uses a connection that it opened earlier and
+     * has not used yet.
+     */
     @Test
     void an_unused_connection_and_a_slow_body_are_still_answered_after_more_than_ten_seconds() throws IOException {
         WebhookConnection unused = connect();

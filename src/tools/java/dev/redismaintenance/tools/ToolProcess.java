@@ -2,7 +2,10 @@ package dev.redismaintenance.tools;
 
 import java.util.concurrent.Callable;
 
-/** Ends the process of a tool with its work, also after an exception. The threads of its clients would keep the process running. */
+/**
+ * Runs the work of a tool and then exits the JVM, also after an exception. The threads of the tool's clients would
+ * otherwise keep the process running.
+ */
 public final class ToolProcess {
     private ToolProcess() {}
 

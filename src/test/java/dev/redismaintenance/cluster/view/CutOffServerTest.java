@@ -46,7 +46,11 @@ class CutOffServerTest {
                 row.id(), row.address(), flags, row.primary(), row.configEpoch(), false, row.slots(), Set.of());
     }
 
-    /** @param last what the server knew when it was cut off */
+    /**
+     * Returns the view of a cluster in which one server is cut off from the others.
+     *
+     * @param last what that server knew when it was cut off
+     */
     private static ClusterView cutOff(Story story, NodeReport last, String flagOfOthers) {
         NodeId id = last.id();
         return ViewBuilder.build(

@@ -16,7 +16,7 @@ import java.util.Set;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** One of two primaries has been told to meet an address. */
+/** Tests the view of a cluster in which one of two primaries has received {@code CLUSTER MEET} for an address. */
 class HandshakeTest {
 
     @ParameterizedTest

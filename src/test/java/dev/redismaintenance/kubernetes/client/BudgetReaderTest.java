@@ -18,7 +18,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a budget allows is its own word, whatever its other numbers suggest. */
+/**
+ * Tests that the operator trusts a budget's {@code disruptionsAllowed}, whatever the other numbers in the budget's
+ * status suggest.
+ */
 class BudgetReaderTest {
     private static Optional<DrainForecast> drain(String status) {
         KubernetesSerialization yaml = new KubernetesSerialization();

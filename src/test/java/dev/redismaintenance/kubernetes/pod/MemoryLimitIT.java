@@ -12,7 +12,10 @@ import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import org.junit.jupiter.api.Test;
 
-/** The memory limit of a server, from pods as a real API server stores them. The test writes the status in place of a kubelet. */
+/**
+ * Tests how the memory limit of a server is read from pods that a real API server has stored. The test writes the pod's
+ * status in place of a kubelet.
+ */
 class MemoryLimitIT {
     private static final long GIB = 1L << 30;
 

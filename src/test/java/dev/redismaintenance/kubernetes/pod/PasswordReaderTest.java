@@ -9,7 +9,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests which keys of which Secrets are found in the spec of a pod. A question mark is a key that the Secret need not have. */
+/**
+ * Tests which keys of which Secrets are found in the spec of a pod. In the expected values, a question mark follows a
+ * key that the Secret may lack.
+ */
 class PasswordReaderTest {
     private static final String FROM_AUTH = "valueFrom: {secretKeyRef: {name: auth, key: pw}}";
 

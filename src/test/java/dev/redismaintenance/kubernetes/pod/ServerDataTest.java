@@ -8,7 +8,7 @@ import io.fabric8.kubernetes.client.utils.Serialization;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The pod starts at 00:00:00, and the last run of its server ends at 01:00:00. */
+/** In all cases of this test, the pod starts at 00:00:00, and the last run of its server ends at 01:00:00. */
 class ServerDataTest {
 
     private static PodFacts crashed(

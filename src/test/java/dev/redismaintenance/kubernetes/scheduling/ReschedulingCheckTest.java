@@ -18,7 +18,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** cache-0 and cache-1 run on worker-1; worker-2 and worker-3 are the others. */
+/**
+ * Tests the prediction of whether an evicted pod can run on another worker. cache-0 and cache-1 run on worker-1, and
+ * the other workers are worker-2 and worker-3.
+ */
 class ReschedulingCheckTest {
     private static final KubernetesSerialization YAML = new KubernetesSerialization();
     private static final String ON_HOSTS =
@@ -327,7 +330,10 @@ class ReschedulingCheckTest {
         assertEquals(Kind.POSSIBLE, of(apart.formatted(ON_HOSTS)).kind());
     }
 
-    /** After the eviction worker-1 has one pod left, and still counts although it is cordoned. */
+    /**
+     * After the eviction, worker-1 has one pod left. The spread constraint still counts worker-1, although that worker
+     * is cordoned.
+     */
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',

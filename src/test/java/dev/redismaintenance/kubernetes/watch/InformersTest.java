@@ -16,7 +16,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests the versions by which reads are reused, against fabric8's mock of the API. */
+/**
+ * Tests the version number that the informers keep for each namespace, which tells the operator whether it can reuse an
+ * earlier read. The test uses fabric8's mock of the API server.
+ */
 class InformersTest {
     private final EmbeddedApiServer api = EmbeddedApiServer.start();
     private final KubernetesClient client = api.client();

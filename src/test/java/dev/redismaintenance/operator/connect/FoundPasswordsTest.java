@@ -41,7 +41,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests which passwords a server receives, in which order, and what the operator says if none fits. */
+/**
+ * Tests which passwords the operator sends to a server, in which order, and what the operator reports if the server
+ * accepts no password.
+ */
 class FoundPasswordsTest {
     private static final String NONE = "none";
     private static final String IP = "127.0.0.1";

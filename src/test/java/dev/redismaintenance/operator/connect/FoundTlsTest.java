@@ -22,7 +22,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests which certificates a server is shown, and which authority has to vouch for it. */
+/**
+ * Tests which client certificates the operator presents to a server, and which certificate authority must have signed
+ * the server's certificate.
+ */
 class FoundTlsTest {
     private static final String IP = "127.0.0.1";
     private static final String BITNAMI =

@@ -36,7 +36,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Real servers with the less common TLS settings, reached with what their pods' specs say. */
+/**
+ * Tests that the operator reaches real servers with less common TLS settings, using only what the specs of their pods
+ * say.
+ */
 class TlsOptionsIT {
     private static final String FILES =
             "--port 0 --tls-port 6379 --tls-cert-file /tls/tls.crt --tls-key-file /tls/tls.key ";

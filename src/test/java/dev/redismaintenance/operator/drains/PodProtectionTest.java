@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The webhook's answers for a released pod whose check is slow or fails. */
+/** Tests the webhook's answers for a released pod when the confirmation by the servers is slow or fails. */
 class PodProtectionTest {
 
     private static final String POD = "cache-3";

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** An idle maintenance causes almost no requests, and its Ready stays true. */
+/** Tests that an idle maintenance causes almost no requests, and that its condition Ready stays correct. */
 class ReadyMonitorTest {
     private final World world = new World(Topology.of(3, 1, 0));
     private final AtomicInteger changes = new AtomicInteger();

@@ -17,11 +17,14 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** The cache of pods lags behind the API server. No failover and no release may rest on it. */
+/** Tests that no failover and no release of a pod relies on the pod cache alone, which lags behind the API server. */
 class PlanCheckTest {
     private final World world = new World(Topology.of(3, 1, 0));
 
-    /** The API server no longer has these pods. Their servers still answer, and the cache lists them until they are read. */
+    /**
+     * The pods that the API server no longer has. Their servers still answer, and the cache lists each of these pods
+     * until the operator reads the pod directly.
+     */
     private final Set<String> deleted = new HashSet<>();
 
     private final Set<String> noticed = new HashSet<>();

@@ -37,7 +37,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** What an operator process keeps in memory, found by following its references. */
+/**
+ * Tests what an operator process keeps in memory. The test finds the retained data by following the object references
+ * of the process.
+ */
 class OperatorMemoryTest {
     private static final String NAMESPACE = InMemoryKubernetes.NAMESPACE;
     private static final String NODE = "n1";
@@ -55,7 +58,8 @@ class OperatorMemoryTest {
             assertEquals(Map.of(), namespace.resources());
             assertFalse(namespace.lease().holds());
         }
-        // recent elections and owners of slots outlive a maintenance, with at most one entry for each node
+        // The operator remembers recent elections and slot owners after a maintenance has ended, but with at most one
+        // entry for each node.
         retained()
                 .forEach((field, entries) ->
                         assertTrue(entries <= world.topology.pods().size(), field + " has " + entries));
@@ -63,7 +67,7 @@ class OperatorMemoryTest {
         assertEquals(unused, retained());
     }
 
-    /** Ends a maintenance in each of the ways in turn. */
+    /** Starts a maintenance and ends it. The number selects one of five ways in which the maintenance goes. */
     private void runAndEnd(String name, int number) {
         switch (number % 5) {
             case 0 -> world.kubernetes.apply(name, "cache-1", spec -> {});

@@ -121,7 +121,8 @@ class RevertedChangesTest {
         NodeMaintenance owner = world.kubernetes.get("patch").orElseThrow();
         world.kubernetes.createMaintenance(Children.make(owner, "cache-3", false, List.of(owner)));
         revertSettingTwice(world, operator, "cache-3");
-        // the label may date from before the second revert, so it has to be set once more
+        // The label may have been set before the second revert. The test removes the label, so that the operator has to
+        // set it again.
         world.pods.label("cache-3", false);
         world.reconcile(operator, "patch-cache-3");
         assertTrue(world.pods.marks().get("cache-3").drainable());
@@ -139,7 +140,10 @@ class RevertedChangesTest {
         assertEquals(List.of("cache-3"), world.pods.scheduler().evictions());
     }
 
-    /** Reconciles only the maintenance of this pod, so that it still waits for its worker afterwards. */
+    /**
+     * Reverts the operator's setting on this pod twice. Only this pod's maintenance is reconciled, so that maintenance
+     * still waits for the worker's maintenance afterwards.
+     */
     private static void revertSettingTwice(World world, MaintenanceLoop operator, String pod)
             throws KubernetesException {
         int changed = 0;

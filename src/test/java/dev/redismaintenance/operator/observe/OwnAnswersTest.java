@@ -36,7 +36,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The search of a cluster reaches each server with the settings of its own pod, and gives each node to the pod that runs it. */
+/**
+ * Tests that the operator connects to each server with the settings of that server's own pod, and matches each node
+ * with the pod that runs the node.
+ */
 class OwnAnswersTest {
     private static final String SERVER = "args: [valkey-server]";
     private static final String SCRIPT = "command: [/start.sh]";
@@ -50,7 +53,7 @@ class OwnAnswersTest {
     private boolean ignored;
     private List<NodeRow> rows = rows("10.0.0.", 2, false);
 
-    /** Its password is the name of the Secret that has it. */
+    /** A fake server. Its password is equal to the name of the Secret that contains the password. */
     private record Listener(int node, String runId, boolean tls, Optional<String> password) {
         Listener(int node) {
             this(node, "run-" + node, false, Optional.empty());
@@ -186,7 +189,7 @@ class OwnAnswersTest {
                         .toList();
     }
 
-    /** Each annotation comes with a revision of its own. */
+    /** Adds a pod with its fake server. Pods with different connection annotations get different revisions. */
     private void add(String name, String address, String container, String connection, Listener listener) {
         Pod pod = Serialization.unmarshal(
                 """

@@ -32,7 +32,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests with listening fake servers which pod receives which password, and the hint if the server's container refers to none. */
+/**
+ * Tests which password the operator sends to which pod, using fake servers that record the logins. It also tests the
+ * hint for a server whose container refers to no password.
+ */
 class PasswordRecipientsTest {
     private static final String VARIABLE =
             "env: [{name: REDIS_PASSWORD, valueFrom: {secretKeyRef: {name: auth, key: redis-password}}}]";
@@ -53,7 +56,7 @@ class PasswordRecipientsTest {
         }
     }
 
-    /** All listen at one port, as the pods of a cluster do. */
+    /** Adds a pod with a fake server. All fake servers listen on the same port, as the pods of a cluster do. */
     private void add(String name, String server, String sidecar) throws IOException {
         String ip = "127.249.0." + (listeners.size() + 1);
         int port = listeners.values().stream()

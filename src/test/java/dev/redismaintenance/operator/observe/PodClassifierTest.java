@@ -43,7 +43,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** Which pods of a Kubernetes Node are cluster nodes, where the namespace has other things as well? */
+/** Tests which pods of a worker count as Redis cluster nodes, in a namespace that also has other pods. */
 class PodClassifierTest {
     private static final String NODE = "worker-2";
     private static final Listening CONFIG_FILE =
@@ -52,13 +52,13 @@ class PodClassifierTest {
     private static final Listening RUNS = new Listening(Optional.of(6379), false, "--port 6379", true);
 
     private final List<PodFacts> pods = new ArrayList<>();
-    /** Where a connection is taken, and nothing is answered. */
+    /** The addresses that accept a connection and then never answer. */
     private final Set<String> silent = new TreeSet<>();
 
     private final Map<String, String> labels = new HashMap<>();
-    /** Where a login is asked for that nobody has given us. */
+    /** The addresses that require a password that the operator does not have. */
     private final Set<String> locked = new TreeSet<>();
-    /** By where it listens. */
+    /** The report of each server, by the address on which the server listens. */
     private final Map<String, NodeReport> listening = new TreeMap<>();
 
     @Test
@@ -408,7 +408,11 @@ class PodClassifierTest {
                 });
     }
 
-    /** @param rows the first is its own */
+    /**
+     * Adds a server that listens on this address.
+     *
+     * @param rows the server's lines of {@code CLUSTER NODES}, with its own line first
+     */
     private void listen(String where, NodeRow... rows) {
         NodeRow own = rows[0];
         List<NodeRow> all = new ArrayList<>(List.of(rows));

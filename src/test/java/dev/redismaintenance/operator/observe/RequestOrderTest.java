@@ -219,7 +219,7 @@ class RequestOrderTest {
     void a_pod_that_stays_closed_on_another_worker_serves_again_when_a_pod_of_its_cluster_waits() {
         MaintenanceRequest moved = drain("a", Signal.REQUEST, Stage.RELEASED);
         whereabouts.put(moved.uid(), new Whereabouts(Pods.ELSEWHERE, Duration.ofSeconds(5), false));
-        // a pod that was recreated under another name is not opened elsewhere
+        // The operator does not return a pod to service on another worker if the pod was recreated under another name.
         pods.remove(moved.pod());
         assertEquals(List.of(), givingWay());
 

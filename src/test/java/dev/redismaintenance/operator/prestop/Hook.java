@@ -16,7 +16,9 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Runs the hook as a kubelet would, with only the programs that it is documented to need. */
+/**
+ * Runs the preStop hook as a kubelet would. The hook gets only the programs that its documentation lists as required.
+ */
 final class Hook {
     static final Path SCRIPT = Path.of("k8s/prestop/prestop.sh");
     private static final int GRACE_SECONDS = 30;
@@ -43,7 +45,7 @@ final class Hook {
         for (Map.Entry<String, Path> program : programs.entrySet()) {
             Files.createSymbolicLink(bin.resolve(program.getKey()), program.getValue());
         }
-        // A link would not do: the installed client finds its libraries relative to its own path.
+        // A symbolic link would not work, because the installed client finds its libraries relative to its own path.
         Path cli = bin.resolve(image.substring(0, image.indexOf(':')) + "-cli");
         Files.writeString(
                 cli, "#!/bin/sh\necho \"$*\" >>'%s'\nexec '%s' \"$@\"\n".formatted(calls(), Servers.tool(image)));
@@ -51,7 +53,7 @@ final class Hook {
         Files.createFile(calls());
     }
 
-    /** With the machine's shell and utilities. */
+    /** Returns a hook that uses the shell and the utilities of this machine. */
     static Hook in(Path parent, String image) throws IOException {
         return new Hook(
                 parent,
@@ -65,7 +67,10 @@ final class Hook {
                         ToolCache.installed("sleep")));
     }
 
-    /** As in an Alpine image. The test is skipped unless busybox is on the PATH, or the end-to-end tests have got it. */
+    /**
+     * Returns a hook that uses busybox, as in an Alpine image. The test is skipped unless busybox is on the PATH, or
+     * the end-to-end tests have downloaded busybox.
+     */
     static Hook withBusybox(Path parent, String image) throws IOException {
         Path cached = ToolCache.directory().resolve("cluster/bin/busybox");
         Path busybox = Files.isExecutable(cached) ? cached : ToolCache.installed("busybox");
@@ -86,7 +91,7 @@ final class Hook {
         return start(cluster, pod).join();
     }
 
-    /** Fails if the hook outlasts the usual grace period. */
+    /** Starts the hook for the pod. The result fails if the hook runs longer than the usual grace period. */
     CompletableFuture<Result> start(RedisCluster cluster, String pod) {
         try {
             Path log = Files.createTempFile(directory, pod, ".log");

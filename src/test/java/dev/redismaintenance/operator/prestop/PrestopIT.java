@@ -28,7 +28,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import redis.clients.jedis.Jedis;
 
-/** The hook without an operator. The primaries are cache-0 to cache-2, and cache-3 and cache-6 follow cache-0. */
+/**
+ * Tests the preStop hook without an operator. The primaries are cache-0 to cache-2, and cache-3 and cache-6 are
+ * replicas of cache-0.
+ */
 class PrestopIT {
     private static final String REDIS = "redis:7.0";
     private static final String VALKEY = "valkey:9.1";

@@ -19,7 +19,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.args.ClientPauseMode;
 
-/** The hook during a maintenance of cache-0. Closing a scene checks the ledger and the invariants. */
+/**
+ * Tests the preStop hook during a maintenance of cache-0. When a test closes its scene, the scene checks the
+ * acknowledged writes and the invariants.
+ */
 class PrestopWithOperatorIT {
     private static final String NAME = "patch";
 
@@ -43,7 +46,10 @@ class PrestopWithOperatorIT {
         return scene.ground.client.pods().inNamespace(scene.ground.namespace).withName(pod);
     }
 
-    /** In the order of a kubelet: the pod is terminating, the hook runs, and then the server gets SIGTERM. */
+    /**
+     * Restarts the pod in the same order as a kubelet: the pod becomes terminating, the hook runs, and then the server
+     * gets SIGTERM.
+     */
     private static void restart(Scene scene, Hook hook, String pod) {
         delete(scene, pod);
         runHookAndRecreate(scene, hook, pod);
@@ -142,7 +148,7 @@ class PrestopWithOperatorIT {
                 Jedis source = scene.cluster.jedis("cache-0")) {
             long keys = scene.cluster.keys();
             long own = source.dbSize();
-            // The pause holds the first MIGRATE, so the deletion comes during the move on any machine.
+            // The pause blocks the first MIGRATE, so the deletion falls into the migration however fast the machine is.
             source.clientPause(60_000, ClientPauseMode.WRITE);
             scene.maintenances.on(NAME, "cache-0", spec -> spec.setDemoteNode(false));
             scene.awaitThat("a slot is open", () -> source.clusterNodes().contains("->-"));

@@ -68,7 +68,10 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What the checks read and write, on a real API server with the chart's objects and permissions. The pods run no server. */
+/**
+ * Tests what the checks of protected clusters read and write on a real API server, with the chart's objects and
+ * permissions. The pods run no server.
+ */
 @Core
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ProtectionApiIT {

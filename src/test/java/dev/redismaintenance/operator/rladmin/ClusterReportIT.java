@@ -182,7 +182,10 @@ class ClusterReportIT {
                 : m.getStatus().getCluster().members();
     }
 
-    /** Each look of the report reads the maintenances once. */
+    /**
+     * Waits until the operator has refreshed the report this many times. Each refresh lists the maintenances once, and
+     * the test counts these calls.
+     */
     private static void awaitRounds(Scene scene, int rounds) {
         scene.brake.awaitMore("maintenances", rounds);
     }

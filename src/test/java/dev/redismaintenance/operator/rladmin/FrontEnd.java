@@ -11,7 +11,10 @@ import java.util.Set;
 import java.util.stream.StreamSupport;
 import org.awaitility.Awaitility;
 
-/** The plugin or the REST API. Both take a request in the words of rladmin, and wait for its end. */
+/**
+ * Lets a test use the kubectl plugin and the REST API in the same way. Both implementations take a request in the
+ * syntax of rladmin, and wait until the request has ended.
+ */
 sealed interface FrontEnd {
     /** @param words what follows {@code rladmin node} */
     Outcome request(List<String> words) throws Exception;

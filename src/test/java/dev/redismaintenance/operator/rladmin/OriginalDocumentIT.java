@@ -85,7 +85,10 @@ class OriginalDocumentIT {
         assertOpenWithoutShard();
     }
 
-    /** The maintenance finds a replica, so only the named snapshot can make the node a primary again. */
+    /**
+     * The node is already a replica when this maintenance begins, so only the named snapshot can make the node a
+     * primary again.
+     */
     private void specifySnapshot() throws Exception {
         enter("node 2 maintenance_mode on");
         assertEquals(

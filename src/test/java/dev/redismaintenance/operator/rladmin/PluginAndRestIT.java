@@ -28,8 +28,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class PluginAndRestIT {
     /**
-     * Each line is a case, whose steps are separated by semicolons. A step is what follows {@code rladmin node}, with {@code on} and
-     * {@code off} for short; after {@code !} it must fail. The other steps check or prepare something: see {@link #step}.
+     * Each line is a test case, whose steps are separated by semicolons. Most steps are the arguments of
+     * {@code rladmin node}, where {@code on} and {@code off} are short for {@code maintenance_mode on} and
+     * {@code maintenance_mode off}. A step that begins with {@code !} must fail. The remaining steps check or prepare
+     * something: see {@link #step}.
      */
     private static final String CASES = """
             2 on; spec evictHaReplica true; spec overwriteSnapshot false; shows 2 cache-1 slave maintenance; shows 5 cache-4 master; 2 off
@@ -81,7 +83,7 @@ class PluginAndRestIT {
         scene.close();
     }
 
-    /** The REST API keeps a resource that has ended, because it reports the last action from it. */
+    /** The REST API keeps a NodeMaintenance after its end, because the API reads the last action from that resource. */
     @AfterEach
     void the_cluster_is_as_before() {
         var all = scene.ground.client.resources(NodeMaintenance.class).inNamespace(scene.ground.namespace);

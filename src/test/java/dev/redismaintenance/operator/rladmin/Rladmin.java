@@ -27,7 +27,10 @@ final class Rladmin {
 
     /** A command that is still running. */
     record Running(Process process, Path out, Path err) {
-        /** Sends a signal that no shell in between has disabled. The plugin handles Ctrl-C in the same way. */
+        /**
+         * Sends SIGTERM, because a shell between the test and the plugin may have disabled SIGINT. The plugin handles
+         * SIGTERM and Ctrl-C in the same way.
+         */
         void interrupt() {
             process.destroy();
         }

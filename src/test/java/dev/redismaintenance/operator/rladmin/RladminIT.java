@@ -37,7 +37,10 @@ class RladminIT {
 
     private static final Pattern ENDPOINT = Pattern.compile("db:(\\d+)\\s+\\S+\\s+(\\S+)\\s+(node:\\d+)\\s+\\S+\\s+.*");
     private static final Pattern NODE = Pattern.compile("^\\*?node:(\\d+)\\s+(\\S+)\\s+(\\S+)\\s+(\\S+)");
-    /** These follow github.com/martinez099/healthcheck, which looks for unhealthy lines, the first master, and nodes in maintenance. */
+    /**
+     * These patterns follow github.com/martinez099/healthcheck, which looks for unhealthy lines, the first master, and
+     * nodes in maintenance.
+     */
     private static final Pattern NOT_OK = Pattern.compile("^((?!OK).)*$", Pattern.MULTILINE);
 
     private static final Pattern MASTER = Pattern.compile("(^node:\\d+\\s+master.*$)", Pattern.MULTILINE);
@@ -188,7 +191,7 @@ class RladminIT {
         assertEquals("0/0", shardsOf("node:2"));
         assertEquals("1/1", shardsOf("node:5"));
         List<String> shards = ok("status shards db cache").lines();
-        // a demonstration of github.com/redis-applied-ai/redis-sre-agent waits for this
+        // A demo of github.com/redis-applied-ai/redis-sre-agent waits until node 2 has no master.
         assertTrue(
                 shards.stream().noneMatch(line -> line.contains(" master ") && line.contains("node:2")),
                 shards::toString);
@@ -277,7 +280,8 @@ class RladminIT {
     void what_is_refused_has_changed_nothing_and_does_not_begin_later() throws Exception {
         ok("node 1 maintenance_mode on");
         List<String> steps = scene.steps();
-        // the primary of the shard of node 1 is on the same machine now, and is its only copy
+        // Node 2 shares its worker with the new primary of the shard of node 1, and that primary is now the only copy
+        // of the shard.
         Rladmin.Result refused = refused(1, "node 2 maintenance_mode on");
         assertTrue(refused.err().contains("Nothing was changed"), refused::err);
         assertEquals(steps, scene.steps());

@@ -24,7 +24,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests how the plugin reads its arguments, with a kubectl that only records its calls. */
 class RladminTest {
-    /** The fake kubectl answers from the files beside it. The file {@code there} exists while a NodeMaintenance does. */
+    /**
+     * The fake kubectl takes its answers from the files in its directory. The file {@code there} exists as long as a
+     * NodeMaintenance exists.
+     */
     private static final String KUBECTL = """
             #!/bin/bash
             cd "${0%/*}"

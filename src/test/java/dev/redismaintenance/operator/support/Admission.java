@@ -19,7 +19,10 @@ import java.util.List;
 import java.util.Map;
 import org.awaitility.Awaitility;
 
-/** Puts quotas, admission policies and webhooks in the way of the operator's account in one {@link Ground}. */
+/**
+ * Installs quotas, admission policies and webhooks that refuse the writes of the operator's account in one
+ * {@link Ground}.
+ */
 public final class Admission implements AutoCloseable {
     private final Ground ground;
     private final List<HasMetadata> installed = new ArrayList<>();
@@ -29,8 +32,8 @@ public final class Admission implements AutoCloseable {
     }
 
     /**
-     * Sets the status too, because the API server of the tests has no controller that would. A quota that is used up is in force when
-     * this returns.
+     * Creates a ResourceQuota. The method also writes the quota's status, because the test's API server has no
+     * controller that would. If the quota is used up, the method waits until the API server enforces the quota.
      */
     public void quota(String resource, int used, int limit) {
         Map<String, Quantity> hard = Map.of(resource, new Quantity(String.valueOf(limit)));
@@ -108,13 +111,16 @@ public final class Admission implements AutoCloseable {
                 + ground.namespace + ":')\" }";
     }
 
-    /** Returns when the API server denies a ConfigMap without labels. */
+    /** Creates the objects, and waits until the API server denies a ConfigMap without labels. */
     private void install(String yaml) {
         installed.addAll(ground.client.resourceList(yaml).create());
         awaitRefusal(new ConfigMap(), "denied");
     }
 
-    /** The admission plugins read quotas, policies and webhooks from informers, which lag behind a write. */
+    /**
+     * Waits until the API server refuses the probe. The admission plugins read quotas, policies and webhooks from
+     * informers, which lag behind a write.
+     */
     private void awaitRefusal(HasMetadata probe, String cause) {
         KubernetesClient account = ApiWrites.withoutRetries(ground.account());
         probe.setMetadata(ApiCalls.named(ground.namespace, "probe").build());

@@ -33,8 +33,8 @@ import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
 
 /**
- * A release of the chart that serves the namespace of a {@link Ground}: its permissions, admission policies and budgets, and one packaged
- * operator process for each replica of its Deployment.
+ * Installs the Helm chart for the namespace of a {@link Ground}. This class creates the chart's permissions, admission
+ * policies and budgets, and runs one packaged operator process for each replica of the chart's Deployment.
  */
 public final class ChartRelease implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
@@ -50,7 +50,8 @@ public final class ChartRelease implements AutoCloseable {
     public ChartRelease(Ground ground, String values) {
         this.ground = ground;
         this.home = ground.namespace + "-home";
-        // the API server is shared: an operator of all namespaces would act on what other tests have left
+        // The tests share the API server. An operator that watched all namespaces would act on the objects of other
+        // tests.
         List<HasMetadata> rendered = Chart.objects(home, values + """
                 watchNamespaces: [%s]
                 crds: { create: false }
@@ -63,7 +64,9 @@ public final class ChartRelease implements AutoCloseable {
         this.tenant = ground.user("tenant", "create");
     }
 
-    /** Returns when permissions and policies are in force and all operator pods have started. */
+    /**
+     * Installs the chart, and waits until the permissions and policies are in force and all operator pods have started.
+     */
     public void install() throws IOException {
         assertTrue(OperatorProcess.available(), "the operator is not packaged: mvn package");
         ground.client
@@ -112,8 +115,9 @@ public final class ChartRelease implements AutoCloseable {
     }
 
     /**
-     * Runs an action that gives the operator work, and kills the pod that takes the Lease. The Lease is watched, because it is held only
-     * during the work, which a poll on a loaded machine could miss.
+     * Runs an action that gives the operator work, and kills the operator pod that takes the Lease. The test watches
+     * the Lease instead of polling it. The operator holds the Lease only during the work, and a poll on a busy machine
+     * could miss that time.
      */
     public void killLeaseHolderAfter(Runnable work) {
         CompletableFuture<OperatorProcess> holder = new CompletableFuture<>();
@@ -149,7 +153,10 @@ public final class ChartRelease implements AutoCloseable {
                 .map(pods::get);
     }
 
-    /** Returns why a user who may not patch Nodes cannot name one in a NodeMaintenance; empty if nothing refuses it. */
+    /**
+     * Tries to create a NodeMaintenance of a worker as a user who may not patch Nodes. Returns the refusal, or empty if
+     * the API server accepts the resource.
+     */
     private Optional<String> refusal() {
         NodeMaintenance probe = new NodeMaintenance();
         probe.setMetadata(new ObjectMetaBuilder()

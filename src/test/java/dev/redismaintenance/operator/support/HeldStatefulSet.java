@@ -23,7 +23,10 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
 
-/** The protected StatefulSet cache with an operator. The test acts as its controller, and calls the webhook in place of the API server. */
+/**
+ * Runs an operator for the protected StatefulSet {@code cache}. The test acts as the StatefulSet controller, and calls
+ * the webhook in place of the API server.
+ */
 public final class HeldStatefulSet implements AutoCloseable {
     public static final String FIRST = "v1";
     private static final String REVISION = "controller-revision-hash";
@@ -34,7 +37,7 @@ public final class HeldStatefulSet implements AutoCloseable {
     private final RunningOperator operator;
     private final DisruptionPolicy webhook;
 
-    /** The pods exist already, and were changed by {@link #member}. */
+    /** The pods must exist already, and must have been prepared with {@link #member}. */
     public HeldStatefulSet(Ground ground) {
         this.ground = ground;
         firstPods = pods().stream()
@@ -81,7 +84,10 @@ public final class HeldStatefulSet implements AutoCloseable {
                         .build());
     }
 
-    /** Repeats the request until the answer fits, and returns that. It is empty if the request passes. */
+    /**
+     * Repeats the request until the webhook's refusal matches {@code wanted}, and returns that refusal. An empty text
+     * means that the webhook allows the request.
+     */
     public String ask(String pod, Disruption.Kind kind, Predicate<String> wanted) {
         Disruption request = new Disruption(ground.namespace, pod, Optional.empty(), kind, false, false);
         return Awaitility.await("the answer about " + pod)
@@ -95,7 +101,9 @@ public final class HeldStatefulSet implements AutoCloseable {
                         wanted);
     }
 
-    /** Waits until the webhook lets the pod go, and replaces it with one of this revision. */
+    /**
+     * Waits until the webhook allows the deletion of the pod, and then replaces the pod with a pod of this revision.
+     */
     public void update(String name, String revision, UnaryOperator<Pod> change) {
         ask(name, Disruption.Kind.CONTROLLER_DELETION, answer -> !answer.isEmpty());
         ask(name, Disruption.Kind.CONTROLLER_DELETION, String::isEmpty);
@@ -120,7 +128,7 @@ public final class HeldStatefulSet implements AutoCloseable {
                 .until(() -> PodReader.read(pod.get()).ready());
     }
 
-    /** Returns what the verdict Drainable is made of. */
+    /** Returns the drain forecasts from which the operator derives the verdict {@code Drainable}. */
     public List<DrainForecast> forecasts() throws KubernetesException {
         return operator.preview()
                 .of(ground.namespace, pods().stream().map(PodReader::read).toList(), true, new ServerAnswers());

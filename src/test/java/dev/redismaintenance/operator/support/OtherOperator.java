@@ -21,15 +21,20 @@ import redis.clients.jedis.Protocol;
 import redis.clients.jedis.exceptions.JedisException;
 
 /**
- * Imitates the commands that a cluster's own operator sends to the servers. Every two seconds it
+ * Imitates the commands that another operator, which manages the Redis cluster, sends to the servers. With Valkey 9.1,
+ * this class imitates valkey-operator. With every other image, it imitates the redis-operator of OT-CONTAINER-KIT.
+ * Every two seconds it
  * <ol>
  * <li>forgets failed nodes whose address belongs to no pod,</li>
- * <li>meets nodes that know no other,</li>
- * <li>attaches each replica again whose link is down, if it imitates OT-CONTAINER-KIT (which is for every image but Valkey 9.1),</li>
- * <li>makes a primary without slots a replica of the primary that its shard has, where it has one,</li>
- * <li>and gives it slots of the others where it has none.</li>
- * </ol> It assigns pods to shards by ordinal and ignores maintenance, as do valkey-operator and OT-CONTAINER-KIT's
- * redis-operator; the first moves slots with {@code CLUSTER MIGRATESLOTS}, 400 at a time, the second with the servers' own tool.
+ * <li>meets nodes that know no other node,</li>
+ * <li>attaches each replica again whose link is down (only as OT-CONTAINER-KIT),</li>
+ * <li>makes a primary without slots a replica of its shard's primary, if the shard has a primary,</li>
+ * <li>and otherwise moves slots of the other primaries to the primary without slots.</li>
+ * </ol>
+ *
+ * <p>Like both real operators, this class assigns pods to shards by ordinal, and ignores maintenances. valkey-operator
+ * moves slots with {@code CLUSTER MIGRATESLOTS}, 400 at a time. The redis-operator moves slots with the servers' own
+ * command-line tool.
  */
 public final class OtherOperator implements AutoCloseable {
     private static final Duration EVERY = Duration.ofSeconds(2);
@@ -42,7 +47,10 @@ public final class OtherOperator implements AutoCloseable {
     private final List<String> done = new CopyOnWriteArrayList<>();
     private final Thread thread = new Thread(this::run, "other-operator");
 
-    /** The fields of each line of a server's CLUSTER NODES. Its own line is the last. */
+    /**
+     * One server's reply to {@code CLUSTER NODES}, split into fields. {@code own} is the server's own line, and
+     * {@code others} are the lines of the other nodes.
+     */
     private record Seen(String pod, int shard, String id, List<List<String>> others, List<String> own) {
         boolean primary() {
             return own.get(2).contains("master");
@@ -66,7 +74,12 @@ public final class OtherOperator implements AutoCloseable {
         }
     }
 
-    /** @param shards how many the cluster was made with; the pod with ordinal n is of the shard n modulo that */
+    /**
+     * Starts the imitated operator.
+     *
+     * @param shards the number of shards with which the cluster was created. The pod with ordinal n belongs to shard n
+     *     modulo {@code shards}.
+     */
     public OtherOperator(RedisCluster cluster, String image, int shards) {
         this.cluster = cluster;
         this.image = image;
@@ -88,7 +101,7 @@ public final class OtherOperator implements AutoCloseable {
             } catch (InterruptedException e) {
                 return;
             } catch (JedisException | IllegalStateException | IOException e) {
-                // a pod is just going or coming: the next turn looks again
+                // A pod is just stopping or starting. The next round tries again.
             }
         }
     }
@@ -190,7 +203,10 @@ public final class OtherOperator implements AutoCloseable {
         return !replicas.isEmpty();
     }
 
-    /** The command aborts a full copy that has not ended (measured with OT-CONTAINER-KIT 0.26). */
+    /**
+     * Repeats {@code CLUSTER REPLICATE} if the replica's link is down. That command aborts a running full copy
+     * (measured with OT-CONTAINER-KIT 0.26).
+     */
     private void attachIfLinkIsDown(Seen replica) {
         try (Jedis jedis = cluster.jedis(replica.pod())) {
             if (jedis.info("replication").contains("master_link_status:down")) {
@@ -239,7 +255,7 @@ public final class OtherOperator implements AutoCloseable {
         done.add(empty.pod() + " is given slots");
     }
 
-    /** Pauses this operator, as a person would. */
+    /** Stops the imitated operator, as a person would who pauses the real operator. */
     @Override
     public void close() {
         thread.interrupt();

@@ -11,7 +11,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** Listens on a loopback address like a server that requires a password and accepts none, and records the commands that it receives. */
+/**
+ * Imitates a server on a loopback address that requires a password and rejects every password. It records the commands
+ * that it receives.
+ */
 public final class RecordingListener implements AutoCloseable {
     private final ServerSocket socket;
     private final List<List<String>> commands = new CopyOnWriteArrayList<>();

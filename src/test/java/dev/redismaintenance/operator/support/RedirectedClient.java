@@ -16,7 +16,10 @@ import redis.clients.jedis.Jedis;
 import redis.clients.jedis.args.ClientAttributeOption;
 import redis.clients.jedis.exceptions.JedisRedirectionException;
 
-/** Writes one key 20 times a second, beginning at one server. It keeps that first connection open, as the libraries do. */
+/**
+ * Writes one key 20 times a second, beginning at one server. The client keeps its connection to that first server open,
+ * as real client libraries do.
+ */
 public final class RedirectedClient implements AutoCloseable {
     private final Jedis first;
     private final String key;
@@ -25,8 +28,10 @@ public final class RedirectedClient implements AutoCloseable {
     private volatile boolean follows;
 
     /**
-     * @param from the loopback address from which it connects
-     * @param follows whether it leaves the server after its first redirection
+     * Connects to the pod and begins to write.
+     *
+     * @param from the loopback address from which the client connects
+     * @param follows whether the client stops writing to the first server after the first redirection
      */
     public RedirectedClient(RedisCluster cluster, String pod, String from, String library, boolean follows) {
         this.key = keyOf(cluster, pod);

@@ -66,7 +66,10 @@ public final class ShardSubscriber implements AutoCloseable {
         }
     }
 
-    /** Returns when the server closes the connection, is a replica, or does not own the channel. */
+    /**
+     * Subscribes and receives messages. The method returns if the server closes the connection, is a replica, or does
+     * not own the channel.
+     */
     private void listen(Socket socket) throws IOException {
         socket.setSoTimeout(100);
         socket.getOutputStream()

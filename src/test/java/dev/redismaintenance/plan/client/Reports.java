@@ -8,7 +8,9 @@ import dev.redismaintenance.memory.Topology;
 import dev.redismaintenance.plan.Story;
 import java.time.Duration;
 
-/** The reports of one server before and after its handover, and connections to it. */
+/**
+ * Provides test data: the reports of one server before and after its handover, and client connections to that server.
+ */
 final class Reports {
     final Story story = Story.of(Topology.of(3, 1, 0), "cache-0");
     final NodeReport asPrimary = node().report().orElseThrow();

@@ -20,7 +20,10 @@ import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The status of this crashing pod shows only short runs, as that of a server which has never served. */
+/**
+ * Tests what the deletion of a crashing pod would cost. The pod's status shows only short runs of its container, like
+ * the status of a server that has never served.
+ */
 class DeletionCostTest {
     private final World world = new World(Topology.of(3, 0, 0));
 

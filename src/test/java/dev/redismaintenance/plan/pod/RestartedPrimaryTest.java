@@ -14,7 +14,10 @@ import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The link of a replica is down. It has 1000 keys, and the stream "old" up to offset 5000. */
+/**
+ * In all cases of this test, the link of a replica is down. The replica has 1000 keys, and has received the replication
+ * stream "old" up to offset 5000.
+ */
 class RestartedPrimaryTest {
     private final Story story = Story.of(Topology.of(3, 1, 0), "cache-3");
 

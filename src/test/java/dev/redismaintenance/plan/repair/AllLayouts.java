@@ -14,7 +14,10 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Searches all ways to give the pods of a small cluster shards. A layout has the shard of each pod. The planner's code is not used. */
+/**
+ * Searches all ways to assign the pods of a small cluster to shards, without the planner's code. A layout is a list
+ * with the shard of each pod.
+ */
 final class AllLayouts {
     private static final int SPARE = -1;
 
@@ -47,7 +50,9 @@ final class AllLayouts {
         return workersOf(layout, shard).size() > 1;
     }
 
-    /** Three or four shards survive a worker only if each primary has its own. */
+    /**
+     * A cluster with three or four shards survives the loss of any one worker only if each primary has its own worker.
+     */
     boolean isResilient(List<Integer> layout) {
         return IntStream.range(0, shards).allMatch(shard -> isSafe(layout, shard))
                 && hasOwnWorkers(layout, 0, Set.of());

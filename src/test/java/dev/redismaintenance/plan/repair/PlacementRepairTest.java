@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The plans for a placement, and how they compare with a search through all layouts. */
+/** Tests the plans for the repair of a placement, and compares them with a search through all layouts. */
 class PlacementRepairTest {
     private static final Logger LOG = LoggerFactory.getLogger(PlacementRepairTest.class);
 
@@ -93,7 +93,10 @@ class PlacementRepairTest {
         assertFalse(plan.complete());
     }
 
-    /** A resilient layout that the plan does not reach must be one that no order of safe steps reaches either. */
+    /**
+     * If the plan reaches no resilient layout, then no other sequence of safe steps may reach a resilient layout
+     * either.
+     */
     @Test
     void the_plan_is_complete_whenever_safe_steps_lead_to_a_resilient_layout_and_copies_little_more_than_the_best() {
         Map<String, Integer> tally = new ConcurrentSkipListMap<>();

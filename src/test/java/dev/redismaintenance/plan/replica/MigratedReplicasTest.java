@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks which replicas return to their shards when a maintenance ends, and which stay where they have gone. */
 class MigratedReplicasTest {
-    /** cache-0 has two replicas, cache-3 and cache-6, the others one. */
+    /** cache-0 has two replicas, cache-3 and cache-6. Each other primary has one replica. */
     private static final Topology UNEVEN = Topology.of(List.of(2, 1, 1), 0);
 
     @ParameterizedTest

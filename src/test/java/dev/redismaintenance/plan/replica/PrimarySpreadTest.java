@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Compares the choice of failovers with a search of all roles. */
+/** Compares the failovers that the operator chooses with an exhaustive search through all assignments of roles. */
 class PrimarySpreadTest {
     private static final Seeds SEEDS = Seeds.from(20261226L, 4000, 20263357L);
     private static final int IMPOSSIBLE = 1000;
@@ -42,8 +42,8 @@ class PrimarySpreadTest {
         }
         int fewest = fewestFailovers(new ArrayList<>());
         int steps = failOverUntilRest();
-        // The search takes the shortest path first, which can make a later one longer: seed 20263357 takes 3 steps
-        // instead of 2.
+        // The operator takes the shortest chain of failovers first, which can make a later chain longer. Seed 20263357
+        // takes 3 steps instead of 2.
         assertTrue(steps <= (fewest >= IMPOSSIBLE ? 0 : 2 * fewest), steps + " failovers instead of " + fewest);
         assertEquals(fewest < IMPOSSIBLE, isSafe(primaries()));
     }

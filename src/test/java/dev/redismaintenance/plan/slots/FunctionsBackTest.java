@@ -24,7 +24,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Each step of a story is decided from a new observation alone, as after a restart of the operator. */
+/**
+ * Tests how function libraries return to a node. The planner decides each step from a new observation alone, as after a
+ * restart of the operator.
+ */
 class FunctionsBackTest {
     private static final Map<String, String> BOTH = Map.of("carts", "code", "sums", "code");
 

@@ -34,7 +34,10 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Three primaries of Redis 8.8, whose targets fetch whole ranges of slots. */
+/**
+ * Tests the atomic slot migration of Redis 8.8 with three primaries. In that migration, the target fetches whole ranges
+ * of slots in a task.
+ */
 class RedisAtomicMoveIT {
     private static final SlotRanges SLOTS = SlotRanges.of(0, 999);
     private static final String LIBRARY = "#!lua name=mine\nredis.register_function('f', function() return 1 end)";
@@ -123,7 +126,7 @@ class RedisAtomicMoveIT {
         LocalServer empty = cluster.addEmpty(Flavour.REDIS_88);
         cluster.fill(SLOTS, 10, 1000);
         Transfer transfer = new Transfer(cluster.id(cluster.source), cluster.id(empty), ThreePrimaries.OF_SOURCE);
-        // an empty target that is to get all slots gets a single one first
+        // If an empty target is to receive all slots of the source, the operator first moves a single slot.
         Steps steps = new Steps(one -> cluster.tell(empty, "CONFIG", "SET", "maxmemory", "1mb"));
         Order order = Values.order(transfer, cluster.source.endpoint(), empty.endpoint(), List.of(), Optional.empty());
         Refused.as(Kind.OutOfMemory, () -> work.move(order, steps), empty.address(), "raise its maxmemory");
@@ -165,7 +168,10 @@ class RedisAtomicMoveIT {
         }
     }
 
-    /** The fork of a frozen source completes the copy before the source is suspected, so the target then waits for the handover. */
+    /**
+     * Slows the copy down and shortens the node timeout. The forked child of a frozen source still completes the copy
+     * before the other nodes suspect the source. The target then waits for the source to hand the slots over.
+     */
     private void slowCopyAndQuickSuspicion() {
         cluster.servers().forEach(server -> cluster.tell(server, "CONFIG", "SET", "cluster-node-timeout", "3000"));
         populate(0, 1000, 10);
@@ -196,7 +202,7 @@ class RedisAtomicMoveIT {
         ThreePrimaries.eventually("the source has ended it", () -> !active(cluster.source));
     }
 
-    /** A target restarts a task within a second if its source has cancelled it. */
+    /** If only the source cancels a task, the target restarts the task within a second. */
     @Test
     void a_task_that_an_operator_has_left_is_ended_for_good_where_it_was_begun() throws Exception {
         cluster.fill(SLOTS, 10, 10);
@@ -249,7 +255,7 @@ class RedisAtomicMoveIT {
         assertFalse(active(cluster.target));
     }
 
-    /** Redis 8.8 counts these keys only while the slot is open. */
+    /** Redis 8.8 counts the keys of a slot without an owner only while that slot is open. */
     @Test
     void keys_of_a_slot_that_nobody_owns_are_counted_and_the_slot_is_closed_again() throws Exception {
         cluster.fill(SlotRanges.of(7, 7), 3, 10);

@@ -20,7 +20,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 
-/** The target has outdated copies of all keys of a slot but one. A withdrawn permission interrupts their deletion. */
+/**
+ * Tests a migration whose target has outdated copies of all but one key of a slot. The test withdraws a permission to
+ * interrupt the deletion of these copies.
+ */
 @ParameterizedClass
 @Variants({"VALKEY_91", "VALKEY_81", "REDIS_70", "REDIS_88"})
 class LeftoversIT {

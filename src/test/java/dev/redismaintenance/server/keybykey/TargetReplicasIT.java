@@ -31,7 +31,7 @@ class TargetReplicasIT {
             LocalServer replica = cluster.addReplica(flavour, cluster.target);
             cluster.fill(SLOTS, 2, 100);
             Order order = order(cluster, replica);
-            // A paused replica applies nothing of the stream.
+            // A paused replica does not apply the replication stream.
             cluster.tell(replica, "CLIENT", "PAUSE", "60000", "WRITE");
 
             ServerException paused = assertThrows(ServerException.class, () -> mover.move(order, new Steps()));

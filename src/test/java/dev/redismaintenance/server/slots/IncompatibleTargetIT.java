@@ -29,7 +29,10 @@ class IncompatibleTargetIT {
 
     private final JedisSlotWork work = new JedisSlotWork();
 
-    /** An earlier operator version, or redis-cli, opens a slot first and fails only at the first key. */
+    /**
+     * An earlier version of the operator, or redis-cli, opens a slot without checking the target, and fails only when
+     * it moves the first key.
+     */
     @ParameterizedTest
     @CsvSource({"REDIS_80, REDIS_70", "VALKEY_91, VALKEY_81"})
     void no_slot_is_opened_and_one_that_is_open_goes_back_unless_some_of_it_has_arrived(Flavour newer, Flavour older)
@@ -53,7 +56,7 @@ class IncompatibleTargetIT {
                         "MIGRATING",
                         cluster.id(target).value());
             }
-            // written by a client that was redirected
+            // This key is written as a client would write it after an ASK redirection.
             try (Line client = new Exchange(Duration.ofSeconds(2), Duration.ofSeconds(10)).open(target.endpoint())) {
                 client.requireOk(
                         "SET",

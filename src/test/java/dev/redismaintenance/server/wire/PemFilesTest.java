@@ -80,7 +80,7 @@ class PemFilesTest {
                         .getMessage());
     }
 
-    /** No other exception may escape, because it could contain parts of the key. */
+    /** The parser must throw only its own error message, because any other exception could contain parts of the key. */
     @ParameterizedTest
     @ValueSource(strings = {"rsa-pkcs8", "rsa-pkcs1", "ec-pkcs8", "ec-sec1"})
     void a_key_that_was_cut_or_of_which_a_byte_was_changed_is_garbled(String name) throws IOException {
@@ -99,7 +99,7 @@ class PemFilesTest {
 
     private static void assertReadOrGarbled(String pem, X509Certificate owner) {
         try {
-            // another digit makes another key
+            // Parsing may succeed, because a changed byte can yield another well-formed key.
             PemFiles.privateKey(pem, owner);
         } catch (IllegalArgumentException e) {
             assertTrue(

@@ -6,7 +6,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Links to the pages beside the page of {@code make bench}, each by its title. */
+/**
+ * Generates links to the other pages in the directory of the page of {@code make bench}. Each link shows the title of
+ * its page.
+ */
 final class OtherPages {
     private OtherPages() {}
 

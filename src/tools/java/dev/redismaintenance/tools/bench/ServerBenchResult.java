@@ -8,7 +8,10 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Computes the result with which the page of {@code make bench} opens. It names each alternative that is as good or better. */
+/**
+ * Computes the summary at the top of the page of {@code make bench}. The summary names each alternative that is as good
+ * as the operator or better.
+ */
 final class ServerBenchResult {
     private static final String OURS = "ours";
     /** A handover waits for a timer of 100 ms in the servers, so smaller differences between pauses are chance. */

@@ -36,7 +36,10 @@ class UnrelatedPodsIT {
     private static final int NODES = 600;
     private static final int ELSEWHERE = 900;
     private static final int WITH_THE_SERVERS = 900;
-    /** The batches must outlast the first minute after a handover, in which the operator often looks for stale clients. */
+    /**
+     * The most batches of changes that the test tries. The batches must outlast the first minute after a handover, in
+     * which the operator often looks for stale clients.
+     */
     private static final int BATCHES = 30;
 
     private static final Duration START = Duration.ofMinutes(3);
@@ -101,14 +104,17 @@ class UnrelatedPodsIT {
         run.requireLive();
     }
 
-    /** One list of the servers' namespace alone would be 9 MB. The number of turns varies, so the bound is not exact. */
+    /**
+     * A single list of all pods in the servers' namespace would be 9 MB. The number of reconciliations varies between
+     * runs, so the limit is generous.
+     */
     @Test
     void the_bytes_read_for_a_maintenance_do_not_grow_with_unrelated_pods() throws Exception {
         long beside = bytesOfAMaintenance();
         assertTrue(beside < 2 * bytesAlone, beside + " bytes beside unrelated pods, " + bytesAlone + " alone");
     }
 
-    /** A server that does not answer makes the operator ask the other pods who it is. */
+    /** When a server does not answer, the operator asks the other pods which node that server is. */
     @Test
     void a_dead_replica_on_the_worker_does_not_make_the_operator_read_unrelated_pods() throws Exception {
         String replica = KubernetesCluster.NAMESPACE + "/cache-5";
@@ -147,7 +153,10 @@ class UnrelatedPodsIT {
         assertTrue(beside < 2 * bytesAlone, beside + " bytes beside unrelated pods, " + bytesAlone + " alone");
     }
 
-    /** A report is refreshed for ever. A dead server and an unknown pod name both make the operator look for further pods. */
+    /**
+     * The operator refreshes a cluster report for as long as the report exists. A dead server and an unknown pod name
+     * both make the operator look for further pods.
+     */
     @Test
     void reports_do_not_make_the_operator_read_unrelated_pods() throws Exception {
         String replica = KubernetesCluster.NAMESPACE + "/cache-5";
@@ -177,7 +186,10 @@ class UnrelatedPodsIT {
         }
     }
 
-    /** The operator also looks on a timer. That can spoil some batches of changes, but a reaction to the changes spoils them all. */
+    /**
+     * The operator also reads the cluster on a timer, so some batches of changes may show activity. An operator that
+     * reacted to the changes would show activity in every batch. One quiet batch is therefore enough.
+     */
     @Test
     void changes_of_unrelated_pods_cause_no_list_no_reconciliation_and_no_request_to_a_server() throws Exception {
         cluster.enter();
@@ -197,7 +209,10 @@ class UnrelatedPodsIT {
         return cluster.maintain().bytes() + cluster.watchedBytes() - watched;
     }
 
-    /** Each kind of change happens in another namespace and in that of the servers, there also on the worker in maintenance. */
+    /**
+     * Changes unrelated pods, and returns what the operator did meanwhile. Each kind of change happens in another
+     * namespace, in the servers' namespace, and in the servers' namespace on the worker in maintenance.
+     */
     private Work workDuringChanges(int turn) throws Exception {
         Instant begin = Instant.now();
         long reconciliations = reconciliations();
@@ -218,7 +233,10 @@ class UnrelatedPodsIT {
         return new PrometheusText(run.get("/q/metrics").body()).sum("redis_maintenance_reconciliations_total");
     }
 
-    /** Shards with a pod on the worker are polled in any case. The third shard is asked only when the operator reads the cluster. */
+    /**
+     * Counts the operator's requests to the one shard without a pod on the maintained worker. The operator polls the
+     * other shards in any case, but asks this shard only when it reads the whole cluster.
+     */
     private long serverRequests() {
         long calls = 0;
         for (String pod : List.of("cache-1", "cache-4")) {

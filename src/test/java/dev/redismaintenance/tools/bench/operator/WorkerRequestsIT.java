@@ -15,7 +15,10 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The small version of {@link WorkerBench}: it counts the packaged operator's requests to the API server. */
 class WorkerRequestsIT {
-    /** The worker has a twelfth of the servers, as in the benchmark. More pods would share the cost of reading the cluster, and hide it. */
+    /**
+     * The worker has a twelfth of the servers, as in the benchmark. With more pods on the worker, the cost of reading
+     * the cluster would be divided among these pods, and the test would not notice that cost.
+     */
     private static final WorkerLayout LARGER = new WorkerLayout(1, 24, 2);
 
     @Test

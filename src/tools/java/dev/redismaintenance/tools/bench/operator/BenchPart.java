@@ -6,7 +6,10 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The parts of the benchmark. Each can be run alone, and then replaces only its own result and section on the page. */
+/**
+ * Lists the parts of the operator benchmark. Each part can run alone, and then replaces only its own result and section
+ * on the page.
+ */
 enum BenchPart {
     RESOURCES("Many maintenances"),
     WORKER("A worker with many pods"),
@@ -29,7 +32,11 @@ enum BenchPart {
         this.heading = heading;
     }
 
-    /** @param words as in {@code BENCH_PARTS}; none means all */
+    /**
+     * Returns the chosen parts.
+     *
+     * @param words the value of {@code BENCH_PARTS}; a blank value chooses all parts
+     */
     static List<BenchPart> of(String words) {
         return words.isBlank()
                 ? List.of(values())

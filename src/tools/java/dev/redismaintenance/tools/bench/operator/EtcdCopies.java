@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Copies an object within the etcd of a test's control plane. The API server serves the copies like any other object, but does not spend
- * the time to admit each of them, which would be minutes for a large cluster.
+ * Copies an object directly within the etcd of a test's control plane. The API server serves the copies like any other
+ * object. Creating each copy through the API server would take minutes for a large cluster.
  */
 final class EtcdCopies {
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -53,7 +53,10 @@ final class EtcdCopies {
         }
     }
 
-    /** The value is protobuf, which stores the length of each text, so a replacement must keep it. */
+    /**
+     * Replaces texts in a stored value. The value is protobuf, which stores the length of each text, so each
+     * replacement must have the same length as the original text.
+     */
     static String replaced(String value, Map<String, String> texts) {
         String result = value;
         for (Map.Entry<String, String> text : texts.entrySet()) {

@@ -6,7 +6,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
 
-/** The options of the measured JVM. They are read from the files that users get, so that a run follows each change of those. */
+/**
+ * Provides the options of the measured JVM. The options are read from the files that users get, so the benchmark
+ * follows every change of these files.
+ */
 final class JavaOptions {
     private static final Path DOCKERFILE = Path.of("src/main/docker/Dockerfile");
     private static final Pattern OPTIONS = Pattern.compile("(?m)^ENV JDK_JAVA_OPTIONS=\"([^\"]+)\"$");
@@ -25,7 +28,10 @@ final class JavaOptions {
         }
     }
 
-    /** Java sees no container here, so it is told the limit by which to size its heap. */
+    /**
+     * Returns the image's options with {@code -XX:MaxRAM}. The benchmark runs the JVM outside a container, so the JVM
+     * needs that option to size its heap by the memory limit.
+     */
     static String within(MemoryLimit limit) {
         return ofImage() + " -XX:MaxRAM=" + limit.mebibytes() + "m";
     }

@@ -34,13 +34,16 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * One look at a big cluster, as the loop takes it. What the servers would answer was written down before; how each stands in the
- * cluster is read from its text each time, as from the network.
+ * Performs one observation of a large cluster, as the reconciliation loop does. The servers' answers are prepared in
+ * advance. The text of {@code CLUSTER NODES} is parsed in each observation, as if it came from the network.
  */
 final class LargeClusterObservation {
     private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
     private final Map<String, Answer> answers = new HashMap<>();
-    /** One parser reads all answers, as in {@code Exchange}. It gives equal lines the same row, and the view relies on that for speed. */
+    /**
+     * One parser reads all answers, as in {@code Exchange}. The parser returns the same row object for equal lines, and
+     * the cluster view relies on that for its speed.
+     */
     private final ClusterNodesText parser = new ClusterNodesText();
 
     private final NodeMaintenance resource;
@@ -119,7 +122,10 @@ final class LargeClusterObservation {
                 });
     }
 
-    /** The pods as they were listed once: what the simulation takes to make them up is not to be measured. */
+    /**
+     * Returns a Kubernetes API that always returns the same list of pods. The benchmark must not measure the time that
+     * the simulation needs to build the pods.
+     */
     private static Kubernetes listed(InMemoryKubernetes kubernetes, Pods pods) {
         var all = pods.all();
         return (Kubernetes) Proxy.newProxyInstance(

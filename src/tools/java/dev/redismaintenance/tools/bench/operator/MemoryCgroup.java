@@ -6,8 +6,9 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * Enforces a memory limit as a container runtime does: the kernel kills a process that exceeds it. The cgroup is a child of the benchmark's
- * own, so every limit of that one still applies. Version 2 allows no such child in a cgroup that has processes, so this needs version 1.
+ * Enforces a memory limit as a container runtime does: the kernel kills a process that exceeds the limit. The new
+ * cgroup is a child of the benchmark's own cgroup, so all limits of the parent still apply. This needs cgroup version
+ * 1, because version 2 allows no such child in a cgroup that has processes.
  */
 final class MemoryCgroup implements AutoCloseable {
     private static final String ROOT = "/sys/fs/cgroup/memory";
@@ -33,21 +34,24 @@ final class MemoryCgroup implements AutoCloseable {
                 parent.resolve("bench-operator-" + ProcessHandle.current().pid())));
     }
 
-    /** The process should be new, because the kernel does not charge what it has allocated before. It gets no swap, as in a pod. */
+    /**
+     * Moves the process into this cgroup, without swap, as in a pod. The process should be new, because the kernel does
+     * not charge the cgroup for memory that the process has allocated earlier.
+     */
     void confine(long pid, MemoryLimit limit) throws IOException {
         Files.writeString(directory.resolve("memory.limit_in_bytes"), String.valueOf(limit.bytes()));
         Files.writeString(directory.resolve("memory.swappiness"), "0");
         Files.writeString(directory.resolve("cgroup.procs"), String.valueOf(pid));
     }
 
-    /** Returns the most that the kernel has charged, in MiB. */
+    /** Returns the peak memory that the kernel has charged to this cgroup, in MiB. */
     long peak() throws IOException {
         return Long.parseLong(Files.readAllLines(directory.resolve("memory.max_usage_in_bytes"))
                         .get(0))
                 / MemoryLimit.MEBIBYTE;
     }
 
-    /** The process must have ended. */
+    /** Deletes the cgroup. The confined process must have ended before. */
     @Override
     public void close() throws IOException {
         Files.delete(directory);

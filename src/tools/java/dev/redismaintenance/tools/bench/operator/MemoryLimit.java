@@ -10,7 +10,10 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.OptionalDouble;
 
-/** The memory limit of the operator's container, and the one bar that all parts of the benchmark have for memory. */
+/**
+ * Holds the memory limit of the operator's container. All parts of the benchmark derive their pass mark for memory from
+ * this limit.
+ */
 record MemoryLimit(long mebibytes) {
     static final long MEBIBYTE = 1 << 20;
 

@@ -13,14 +13,23 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 
-/** Measures the planners for a large cluster in memory, and for one of a quarter of its size. It needs no server. */
+/**
+ * Measures the planners with a large simulated cluster, and with a cluster of a quarter of that size. It needs no
+ * server.
+ */
 final class PlannerBench {
     static final int NODES = 1000;
-    /** The process holds the whole cluster and all of its answers, so it needs more than the operator. */
+    /**
+     * The heap of the benchmark's process. The process holds the whole simulated cluster and all its answers, so it
+     * needs more memory than the operator.
+     */
     static final String HEAP = "-Xmx1g";
 
     private static final int TIMES = 4;
-    /** Both clusters must consist of whole shards and full workers. */
+    /**
+     * The number of nodes must be a multiple of this value, so that both clusters consist of whole shards and full
+     * workers.
+     */
     private static final int MULTIPLE = TIMES * 2 * BigCluster.ON_A_MACHINE;
     /** The smaller cluster needs enough workers to keep the copies of a shard apart. */
     private static final int FEWEST = 2 * MULTIPLE;

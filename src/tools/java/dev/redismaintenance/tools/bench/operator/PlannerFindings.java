@@ -14,7 +14,10 @@ import java.util.OptionalDouble;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The measurements of {@link PlannerBench}, their bars and their section of the page. */
+/**
+ * Holds the measurements of {@link PlannerBench}, compares them with their limits, and writes their section of the
+ * page.
+ */
 record PlannerFindings(Size small, Size large, Duration took) {
     private static final String TEXT = """
 

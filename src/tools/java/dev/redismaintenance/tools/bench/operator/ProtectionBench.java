@@ -31,7 +31,10 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import redis.clients.jedis.Jedis;
 
-/** Measures what the checks of many protected clusters cost at rest, beside the same operator without their CRD. */
+/**
+ * Measures what the checks of many idle protected clusters cost. The baseline is the same operator without the CRD
+ * ProtectedCluster.
+ */
 final class ProtectionBench {
     static final int CLUSTERS = 50;
 

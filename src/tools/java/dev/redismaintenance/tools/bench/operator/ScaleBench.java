@@ -15,8 +15,9 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Measures the operator in a Kubernetes cluster that grows. A second cluster stays empty, so that maintenances in both can take turns
- * and meet the same load of the machine.
+ * Measures the operator in a Kubernetes cluster with a growing number of unrelated pods. A second Kubernetes cluster
+ * has no unrelated pods. The maintenances alternate between the two clusters, so that both are measured under the same
+ * load of the machine.
  */
 final class ScaleBench {
     static final int PODS = 30_000;
@@ -30,7 +31,12 @@ final class ScaleBench {
     private final int rounds;
     private final Instant begin = Instant.now();
 
-    /** @param pods in other namespaces; the numbers of Kubernetes Nodes and of pods in the servers' namespace follow from it */
+    /**
+     * Prepares the benchmark.
+     *
+     * @param pods the number of unrelated pods in other namespaces. The number of workers, and the number of unrelated
+     *     pods in the servers' namespace, are derived from this number.
+     */
     ScaleBench(int pods, int rounds) {
         if (pods < FEWEST_PODS || pods > ScaleFindings.LARGEST || rounds < 1) {
             throw new IllegalArgumentException("BENCH_PODS must be " + FEWEST_PODS + " to " + ScaleFindings.LARGEST
@@ -94,7 +100,11 @@ final class ScaleBench {
         }
     }
 
-    /** @param listed the bytes of lists before the process began */
+    /**
+     * Measures the start of the operator.
+     *
+     * @param listed the bytes that the API server had sent for lists before the operator's process began
+     */
     private Start started(KubernetesCluster cluster, OperatorRun run, long listed, int unrelated, int nodes)
             throws Exception {
         double ready = run.awaitReady(START_TIMEOUT).toNanos() / 1e9;

@@ -9,13 +9,13 @@ import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 
 /**
- * The measurements with unrelated pods, and the limits that they must meet.
+ * Holds the measurements with unrelated pods, and the limits that the measurements must meet.
  *
- * @param few a start with a tenth of the unrelated pods
- * @param many a start with all pods of other namespaces
- * @param most a start with those, and with more pods in the servers' namespace
+ * @param few a start of the operator with a tenth of the unrelated pods
+ * @param many a start with all unrelated pods of other namespaces
+ * @param most a start with the pods of {@code many}, and with more pods in the servers' namespace
  * @param peakResident the peak resident memory in MiB of the process of {@code most}, after its maintenances
- * @param anonymous the memory in MiB of that process at the end that is not backed by files
+ * @param anonymous the memory in MiB that is not backed by files, of the same process at the end
  */
 record ScaleFindings(
         Setup setup,
@@ -68,7 +68,10 @@ record ScaleFindings(
                 / median(round -> round.alone().seconds());
     }
 
-    /** MiB of heap for each further pod. A negative slope is noise. */
+    /**
+     * Returns the MiB of heap that each additional unrelated pod costs. A negative value would be noise, and counts as
+     * 0.
+     */
     double heapPerPod() {
         return Math.max(0, (many.heap() - few.heap()) / (many.pods() - few.pods()));
     }

@@ -12,7 +12,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 /** Changes unrelated pods and Kubernetes Nodes at a steady rate until it is closed. */
 final class UnrelatedChanges implements AutoCloseable {
     static final int PODS_A_SECOND = 10;
-    /** 2,000 kubelets that report every five minutes are near this rate. */
+    /**
+     * The rate of updates to Kubernetes Nodes. It is near the rate of 2,000 kubelets that each report every five
+     * minutes.
+     */
     static final int NODES_A_SECOND = PODS_A_SECOND / 2;
 
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
@@ -20,7 +23,12 @@ final class UnrelatedChanges implements AutoCloseable {
     private final Random random = new Random();
     private final ScheduledFuture<?> running;
 
-    /** @param newest every second change affects a pod with at least this number, such as those in the servers' namespace */
+    /**
+     * Starts the changes.
+     *
+     * @param newest every second change affects a pod whose number is at least this value, such as a pod in the
+     *     servers' namespace
+     */
     UnrelatedChanges(UnrelatedPods pods, int newest, UnrelatedNodes nodes) {
         running = timer.scheduleAtFixedRate(
                 () -> {

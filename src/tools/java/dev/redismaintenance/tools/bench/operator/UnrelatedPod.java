@@ -20,7 +20,7 @@ public final class UnrelatedPod {
     private static final String IMAGE = "localhost/shop/web:4.12.0";
     private static final String STARTED = "2026-01-01T00:00:00Z";
     private static final int VARIABLES = 28;
-    /** A pending pod has almost no status, so more variables bring it to the same size. */
+    /** A pending pod has almost no status, so it gets more environment variables to reach the size of a running pod. */
     private static final int VARIABLES_WITHOUT_STATUS = 40;
 
     private UnrelatedPod() {}

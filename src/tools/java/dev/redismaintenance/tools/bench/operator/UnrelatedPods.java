@@ -15,7 +15,10 @@ import java.util.UUID;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 
-/** Running pods that are no servers. They are numbered as they are added, and spread evenly over all Kubernetes Nodes. */
+/**
+ * Creates running pods that are not Redis servers. The pods are numbered as they are added, and are spread evenly over
+ * all Kubernetes Nodes.
+ */
 final class UnrelatedPods {
     static final int IN_A_NAMESPACE = 300;
 
@@ -66,7 +69,7 @@ final class UnrelatedPods {
         }
     }
 
-    /** Returns when the API server's cache has them all. */
+    /** Adds pods to the namespace, and waits until the API server's cache contains all of them. */
     void add(String namespace, int more) throws IOException, InterruptedException {
         int first = count();
         namespaces.addAll(Collections.nCopies(more, namespace));

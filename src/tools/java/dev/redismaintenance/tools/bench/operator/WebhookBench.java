@@ -82,7 +82,10 @@ final class WebhookBench {
         }
     }
 
-    /** Returns an eviction and a deletion for each of some pods from all namespaces, that of the servers included. */
+    /**
+     * Returns the AdmissionReviews of an eviction and of a deletion for each pod of a sample. The sample covers all
+     * namespaces, including the servers' namespace.
+     */
     private static List<String> reviews(UnrelatedPods unrelated) {
         List<String> reviews = new ArrayList<>();
         for (int i = 0; i < SAMPLED_PODS; i++) {

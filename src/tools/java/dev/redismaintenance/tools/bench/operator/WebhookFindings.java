@@ -65,7 +65,7 @@ record WebhookFindings(
                 peakResident);
     }
 
-    /** Uses the nearest rank. */
+    /** Returns the percentile of the answer times, by the nearest-rank method. */
     private double percentile(int percent) {
         int rank = (int) Math.ceil(millis.size() * percent / 100.0);
         return millis.stream().sorted().toList().get(rank - 1);

@@ -24,7 +24,11 @@ final class WorkerBench {
     private final MemoryLimit limit = MemoryLimit.ofChart();
     private final Instant begin = Instant.now();
 
-    /** @param pods of the large cluster on the worker */
+    /**
+     * Prepares the benchmark.
+     *
+     * @param pods the number of pods that the large cluster has on the maintained worker
+     */
     WorkerBench(int servers, int pods, int clusters) {
         this.large = new WorkerLayout(1, servers, pods);
         this.many = new WorkerLayout(clusters, WorkerLayout.SMALL.servers(), 1);

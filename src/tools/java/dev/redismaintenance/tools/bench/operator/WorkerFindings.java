@@ -9,12 +9,17 @@ import java.util.OptionalLong;
 
 /** The measurements of {@link WorkerBench}, and the limits that they must meet. */
 record WorkerFindings(Run small, Run large, Run many, MemoryLimit limit, Duration took) {
-    /** A pod of a large cluster may need this many times the requests of a pod of a small one. */
+    /**
+     * The maintenance of a pod in a large cluster may need at most this many times the API requests of a pod in a small
+     * cluster.
+     */
     static final double REQUESTS_RATIO = 1.5;
 
     /**
-     * @param peakResident in MiB
-     * @param peakCharged the peak of the operator's cgroup in MiB; empty if none enforced the limit
+     * The measurements of one run.
+     *
+     * @param peakResident the operator's peak resident memory in MiB
+     * @param peakCharged the peak memory of the operator's cgroup in MiB; empty if no cgroup enforced the limit
      */
     record Run(Cost cost, long peakResident, OptionalLong peakCharged, double load, String operator, String api) {}
 

@@ -4,11 +4,11 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Says which pods run on the maintained worker. They belong to different shards, and every second one is a primary. Each shard has one
- * replica, and never has both copies on one worker.
+ * Says which pods run on the maintained worker. These pods belong to different shards, and every second pod is a
+ * primary. Each shard has one replica, and never has both copies on one worker.
  *
- * @param servers of each cluster
- * @param pods of each cluster on the worker
+ * @param servers the number of servers in each cluster
+ * @param pods the number of pods that each cluster has on the maintained worker
  */
 record WorkerLayout(int clusters, int servers, int pods) {
     static final String WORKER = "worker-1";
@@ -31,7 +31,10 @@ record WorkerLayout(int clusters, int servers, int pods) {
         return clusters * pods;
     }
 
-    /** Returns the worker of each pod of a cluster: first those of the primaries, then those of their replicas. */
+    /**
+     * Returns the worker of each pod of a cluster: first the workers of the primaries, then the workers of their
+     * replicas.
+     */
     List<String> workers(int cluster) {
         return IntStream.range(0, servers)
                 .mapToObj(ordinal -> worker(cluster, ordinal % shards(), ordinal / shards()))

@@ -21,7 +21,10 @@ import java.util.function.Predicate;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
 
-/** Takes a worker into a manual maintenance and back, on a control plane of its own, and counts what the operator does for that. */
+/**
+ * Runs a manual maintenance of a worker from its start to its end, on a separate control plane, and counts the
+ * operator's requests and connections.
+ */
 final class WorkerMaintenance implements AutoCloseable {
     private static final String NAME = "reboot";
     private static final Duration POLL = Duration.ofMillis(100);
@@ -34,8 +37,10 @@ final class WorkerMaintenance implements AutoCloseable {
     private final Maintenances maintenances;
 
     /**
-     * @param requests those to the API server, of all kinds
-     * @param connections those that the operator opened to the servers
+     * The cost of one maintenance.
+     *
+     * @param requests the operator's requests to the API server, of all kinds
+     * @param connections the number of connections that the operator opened to the servers
      */
     record Cost(WorkerLayout layout, double secondsIn, double secondsBack, Requests requests, long connections) {
         double requestsPerPod() {
@@ -68,9 +73,11 @@ final class WorkerMaintenance implements AutoCloseable {
     }
 
     /**
-     * Fails if the worker still has a primary at {@code Ready}, or if the placement differs afterwards.
+     * Starts and ends the maintenance, and returns its cost. Fails if the worker still has a primary at {@code Ready},
+     * or if the placement differs afterwards.
      *
-     * @param bound for the start of the operator, and for each direction
+     * @param bound the time limit for each of three phases: the start of the operator, the start of the maintenance,
+     *     and the end of the maintenance
      */
     Cost inAndBack(OperatorRun run, Duration bound) throws IOException, InterruptedException {
         run.awaitReady(bound);
@@ -107,7 +114,10 @@ final class WorkerMaintenance implements AutoCloseable {
                 && Maintenances.has(maintenance, ConditionType.Ready, ConditionStatus.True, Reason.InMaintenance);
     }
 
-    /** The wait ends early with the operator's process, which the kernel kills at its memory limit. */
+    /**
+     * Waits until the maintenance reaches a state. The wait ends early if the operator's process dies, as when the
+     * kernel kills the process at its memory limit.
+     */
     private Instant await(OperatorRun run, Duration bound, Predicate<Optional<NodeMaintenance>> done)
             throws IOException {
         try {

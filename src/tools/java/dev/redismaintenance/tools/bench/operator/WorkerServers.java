@@ -50,7 +50,10 @@ record WorkerServers(WorkerLayout layout, List<RedisCluster> clusters) {
         return clusters.stream().map(RedisCluster::placement).toList();
     }
 
-    /** Returns the pods on the maintained worker whose servers are primaries. Each pod there gets one connection for that. */
+    /**
+     * Returns the pods on the maintained worker whose servers are primaries. This check opens one connection to each
+     * pod on that worker.
+     */
     List<String> primariesOnTheWorker() {
         return IntStream.range(0, clusters.size())
                 .boxed()
@@ -73,9 +76,13 @@ record WorkerServers(WorkerLayout layout, List<RedisCluster> clusters) {
     }
 
     /**
-     * Returns the number of connections that clients have opened so far, including one to each server for this count. Readiness probes and
-     * replicas are left out. Each of their connections begins with one PING, which the operator does not send to a healthy server. The ACL
-     * refuses it, so that the statistics tell it from the PING in a replication stream. Both take the refusal as an answer.
+     * Returns the number of connections that clients have opened so far, including this method's own connection to each
+     * server.
+     *
+     * <p>The connections of readiness probes and replicas are subtracted. Each of these connections begins with one
+     * PING, and the operator sends no PING to a healthy server. The ACL refuses PING, so that the statistics count
+     * these PINGs apart from the PINGs in a replication stream. Probes and replicas both accept the refusal as an
+     * answer.
      */
     long connections() {
         return clusters.stream()
