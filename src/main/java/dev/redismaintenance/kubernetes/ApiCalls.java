@@ -28,7 +28,10 @@ public final class ApiCalls {
                 || (e.getCode() == UNPROCESSABLE && StatusText.whole(e).contains("is invalid: metadata.uid"));
     }
 
-    /** Returns whether a write failed with this status code in its usual meaning. A webhook can deny with 404 or 409 too. */
+    /**
+     * Returns whether a write failed with this status code, and was not refused by a webhook or a policy. A webhook can
+     * deny a write with 404 or 409 too, and the code then does not have its usual meaning.
+     */
     public static boolean failedWith(KubernetesClientException e, int code) {
         return e.getCode() == code && Refusal.of(e).isEmpty();
     }
@@ -50,7 +53,10 @@ public final class ApiCalls {
         }
     }
 
-    /** Returns whether the admission plugin NamespaceLifecycle refused the call. */
+    /**
+     * Returns whether the call was refused because the namespace is being deleted (admission plugin
+     * NamespaceLifecycle).
+     */
     public static boolean namespaceEnds(KubernetesClientException e) {
         return causes(e, "NamespaceTerminating").findAny().isPresent();
     }
@@ -79,7 +85,8 @@ public final class ApiCalls {
                             + advice,
                     e);
         }
-        // another operator pod can remove the finalizer at any moment, and the cache learns of that later
+        // A patch of a NodeMaintenance that no longer exists counts as a conflict. Another operator pod can remove the
+        // finalizer at any moment, and this pod's cache learns of the deletion only later.
         boolean gone = e.getCode() == HttpURLConnection.HTTP_NOT_FOUND && call.startsWith("patch nodemaintenances");
         if (e.getCode() == HttpURLConnection.HTTP_CONFLICT || gone) {
             return KubernetesException.ofConflict("could not " + call + ": " + sentence, e);

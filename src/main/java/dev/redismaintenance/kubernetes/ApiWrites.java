@@ -19,19 +19,22 @@ import java.util.function.Function;
 /**
  * Sends writes to the API server.
  *
- * @param extra what the user wants on each object that is created
- * @param dryRun the API server checks creations, updates and patches as usual, but stores nothing
+ * @param extra the labels and annotations that the user wants on each object that the operator creates
+ * @param dryRun whether the API server only checks each write, and stores nothing
  */
 public record ApiWrites(KubernetesClient client, ExtraMetadata extra, boolean dryRun) {
     private static final int TOO_MANY_REQUESTS = 429;
-    /** The client and a webhook both have 10 s by default. The client has to wait longer to learn which webhook has not answered. */
+    /**
+     * Is added to the client's request timeout. The client and an admission webhook both time out after 10 s by
+     * default. The client has to wait longer, to receive the error that names the webhook which has not answered.
+     */
     private static final int EXTRA_MILLIS = 2000;
 
     public ApiWrites asDryRun() {
         return new ApiWrites(client, extra, true);
     }
 
-    /** Creates the object and returns it, unless one with its name exists. */
+    /** Creates the object and returns it. Returns empty if an object with that name already exists. */
     public <T extends HasMetadata> Optional<T> createIfAbsent(T object) throws KubernetesException {
         try {
             return Optional.ofNullable(create(object));
@@ -85,8 +88,8 @@ public record ApiWrites(KubernetesClient client, ExtraMetadata extra, boolean dr
     }
 
     /**
-     * Deletes the object if it exists, and returns it if a finalizer keeps it. The request is raw, because the typed call takes a
-     * webhook's denial with 404 for success.
+     * Deletes the object if it exists. Returns the object if a finalizer delays the deletion. This method sends a raw
+     * request, because the typed {@code delete} of fabric8 reports success when a webhook denies the deletion with 404.
      */
     public <T extends HasMetadata> Optional<T> delete(Class<T> kind, String namespace, String name)
             throws KubernetesException {
@@ -115,8 +118,9 @@ public record ApiWrites(KubernetesClient client, ExtraMetadata extra, boolean dr
     }
 
     /**
-     * Sends the write once, and with the client's retries only if the failure may pass. The client repeats every 429 and 5xx for about 20
-     * s, and so a webhook that is down would make the Lease expire before the status can name it.
+     * Sends the write without retries first, and again with the client's retries only after a temporary failure. The
+     * client retries every 429 and 5xx for about 20 s, also if the cause is an admission webhook that is down. The
+     * operator's Lease would expire in that time, before the operator could name that webhook in the status.
      *
      * @throws KubernetesClientException for the caller to interpret
      */

@@ -7,34 +7,43 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** The input of automatic maintenance. Every answer comes from a cache. */
+/**
+ * Provides the pods, StatefulSets and workers from which the operator detects drains and rolling updates. Every method
+ * answers from a cache.
+ */
 public interface DrainInput extends ProtectedPods {
 
-    /** Returns the pods that have the annotation, by namespace. */
+    /** Returns the names of the pods that have opted in without an annotation on their StatefulSet, by namespace. */
     Map<String, Set<String>> askingPods();
 
-    /** Returns the StatefulSets that have the annotation, by namespace. */
+    /** Returns the names of the StatefulSets that have opted in to automatic maintenance, by namespace. */
     Map<String, Set<String>> askingSets();
 
-    /** Returns the pods with a recorded request to leave, by namespace. */
+    /** Returns the names of the pods on which the webhook has recorded a request to stop, by namespace. */
     Map<String, Set<String>> requestedPods();
 
-    /** Returns the pods that have the mark of a maintenance, by namespace. */
+    /** Returns the names of the pods that are marked as in maintenance, by namespace. */
     Map<String, Set<String>> markedPods();
 
     /** Returns the cached pods of the namespace, whether or not they have opted in. */
     List<PodFacts> pods(String namespace);
 
-    /** Returns the update plans of the StatefulSets of these pods, by name. */
+    /** Returns the update plans of the StatefulSets of these pods, by the name of the StatefulSet. */
     Map<String, UpdatePlan> updates(String namespace, Set<String> pods);
 
-    /** Returns whether a scale-down has removed the pod of this name. A StatefulSet without pods counts as paused. */
+    /**
+     * Returns whether a scale-down has removed the pod of this name. Returns false if the StatefulSet is scaled to
+     * zero, because that counts as a pause and not as a removal.
+     */
     boolean isScaledAway(String namespace, String pod);
 
     /** Returns whether no StatefulSet exists that could create a pod of this name. */
     boolean lacksStatefulSet(String namespace, String pod);
 
-    /** Returns whether the lists of the namespace are complete. Half a list would end the maintenances of the other half. */
+    /**
+     * Returns whether the caches hold all opt-ins of the namespace. With incomplete caches, the operator would wrongly
+     * end the maintenances of the pods that are missing there.
+     */
     boolean knows(String namespace);
 
     /** Returns all Kubernetes Nodes, or empty while they are not known. */

@@ -3,19 +3,22 @@ package dev.redismaintenance.kubernetes;
 /**
  * The API server's answer to a dry-run eviction.
  *
- * @param sentence its own words, if it has refused
+ * @param sentence the API server's message if it has refused the eviction, and otherwise an empty text
  */
 public record EvictionProbe(Answer answer, String sentence) {
-    /** Who has decided. */
+    /** Says whether the eviction was refused, and by whom. */
     public enum Answer {
         HELD_BY_WEBHOOK,
-        /** The call of this operator's webhook has failed, and the pod fails closed. */
+        /**
+         * The API server could not call this operator's webhook, and has refused because of
+         * {@code failurePolicy: Fail}.
+         */
         WEBHOOK_FAILED,
-        /** A budget refuses the eviction of every pod without the label that releases it. */
+        /** A PodDisruptionBudget refuses to evict any pod that the operator has not labelled as released. */
         HELD_BY_CLOSED_BUDGET,
-        /** The eviction would succeed, now or when an ordinary budget has room again. */
+        /** The eviction would succeed, either now or as soon as an ordinary PodDisruptionBudget allows a disruption. */
         NOT_HELD,
-        /** Something else has refused, so the answer tells nothing. */
+        /** Something else has refused the eviction, so the answer does not show whether the pod is protected. */
         UNCLEAR
     }
 }

@@ -18,7 +18,9 @@ public record ExtraMetadata(Map<String, String> labels, Map<String, String> anno
 
     private static final String LABELS = "REDIS_MAINTENANCE_CREATED_LABELS";
     private static final String ANNOTATIONS = "REDIS_MAINTENANCE_CREATED_ANNOTATIONS";
-    /** All keys of the operator have this prefix, and it takes them for facts about a maintenance. */
+    /**
+     * The user's keys must not have this prefix, because the operator reads such keys as the state of a maintenance.
+     */
     private static final String OWN_PREFIX = "redis-maintenance.dev/";
 
     /** The rules of {@code IsQualifiedName} and {@code IsValidLabelValue} in k8s.io/apimachinery. */
@@ -30,10 +32,13 @@ public record ExtraMetadata(Map<String, String> labels, Map<String, String> anno
     private static final Pattern LABEL_VALUE = Pattern.compile("(" + NAME + ")?");
     private static final String NAME_RULE =
             "at most 63 letters, digits, '-', '_' or '.', with a letter or digit at both ends";
-    /** Kubernetes allows 256 KiB of annotations, and the operator needs room for its notes on a snapshot. */
+    /**
+     * The limit for the user's annotations. Kubernetes allows 256 KiB of annotations on an object, and the operator
+     * needs room for its own annotations on a snapshot's ConfigMap.
+     */
     private static final int MOST_BYTES = 64 * 1024;
 
-    /** @throws IllegalArgumentException if Kubernetes would refuse an entry, or if a key is the operator's */
+    /** @throws IllegalArgumentException if Kubernetes would refuse an entry, or if a key has the operator's prefix */
     public ExtraMetadata {
         labels = Map.copyOf(labels);
         annotations = Map.copyOf(annotations);

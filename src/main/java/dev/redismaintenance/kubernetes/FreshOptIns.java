@@ -5,7 +5,9 @@ import dev.redismaintenance.cluster.pod.PodFacts;
 import java.util.List;
 import java.util.Set;
 
-/** What has opted in to automatic maintenance, as the API server says past all caches. */
+/**
+ * Reads which StatefulSets and pods have opted in to automatic maintenance, from the API server and not from a cache.
+ */
 public interface FreshOptIns {
 
     boolean serves(String namespace);
@@ -14,7 +16,8 @@ public interface FreshOptIns {
     Set<String> statefulSets(String namespace) throws KubernetesException;
 
     /**
-     * Returns the pods that have opted in. A recorded request counts too, because an inherited opt-in shows in no annotation.
+     * Returns the pods that have opted in. A pod with a recorded request to stop is included too, because it may have
+     * inherited its opt-in from a deleted StatefulSet, and no annotation shows such an opt-in.
      *
      * @param sets the result of {@link #statefulSets}
      */

@@ -1,6 +1,6 @@
 package dev.redismaintenance.kubernetes;
 
-/** Reads Kubernetes Nodes from the API server, where their watch could be behind. */
+/** Reads a worker directly from the API server, for decisions that cannot rely on a watch that may lag. */
 @FunctionalInterface
 public interface FreshWorkers {
     /** Returns whether the Kubernetes Node is cordoned or marked for removal. */

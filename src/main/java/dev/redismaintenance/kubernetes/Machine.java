@@ -6,14 +6,15 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The signs that a Kubernetes Node is about to be drained or removed.
+ * Describes whether a worker (a Kubernetes Node) is about to be drained or removed.
  *
- * @param cordoned whether anybody has cordoned it
- * @param holders  the maintenances, as {@code namespace/name}, for which this operator has cordoned it; empty for another's cordon
- * @param removal  a description of what announces its removal, such as a taint of an autoscaler
- * @param declined namespaces in which a person has ended the automatic maintenance for the present cordon
- * @param deadline whoever removes it waits only for minutes
- * @param forced   it then goes down whether or not its pods have left, as after the notice of a spot instance
+ * @param cordoned whether anybody has cordoned the worker
+ * @param holders the maintenances, as {@code namespace/name}, for which this operator has cordoned the worker; empty if
+ *     somebody else has cordoned it
+ * @param removal describes what announces the removal of the worker, such as a taint of an autoscaler
+ * @param declined the namespaces in which a person has ended the automatic maintenance for the present cordon
+ * @param deadline whether the program that removes the worker waits only minutes for the pods to be evicted
+ * @param forced whether the worker goes down after that deadline even if it still has pods, as a spot instance does
  */
 public record Machine(
         String name,

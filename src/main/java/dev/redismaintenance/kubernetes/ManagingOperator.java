@@ -8,10 +8,11 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * The custom resource or the program that manages a pod.
+ * Identifies the other operator that manages a Redis pod, so that a message can ask the user to pause that operator.
  *
- * @param name  a description for messages
- * @param pause the command that pauses its operator for this cluster only, if it is known, with a way out for versions that ignore it
+ * @param name describes the custom resource or the program that manages the pod, for messages
+ * @param pause the command that pauses that operator for this cluster only; empty if no such command is known. The text
+ *     may add an alternative for versions that ignore the command
  */
 public record ManagingOperator(String name, Optional<String> pause) {
     public static final String ANY_PAUSE = "for example by scaling its Deployment to 0";
@@ -21,7 +22,10 @@ public record ManagingOperator(String name, Optional<String> pause) {
     private static final String HELM = "Helm";
     /** The label on the pods of a ValkeyCluster (valkey-io/valkey-operator). */
     private static final String VALKEY_CLUSTER = "valkey.io/cluster";
-    /** valkey-operator 0.5.0 ignores the annotation. Versions that obey it set this condition. */
+    /**
+     * valkey-operator 0.5.0 ignores the pause annotation. Versions that obey the annotation set the condition
+     * ReconciliationPaused, by which the user can tell the difference.
+     */
     private static final String WITHOUT_VALKEY_PAUSE =
             " (if the ValkeyCluster gets no condition ReconciliationPaused, scale that operator's Deployment to 0 instead)";
     /** The API group of a RedisCluster (OT-CONTAINER-KIT/redis-operator). */
@@ -44,17 +48,23 @@ public record ManagingOperator(String name, Optional<String> pause) {
                 .map(name -> new ManagingOperator(name, pause(pod, owner)));
     }
 
-    /** Returns the end of a sentence that asks to pause it. */
+    /** Returns the end of a sentence that asks the user to pause the managing operator. */
     public String howToPause() {
         return pause.map(command -> "with: " + command).orElse(ANY_PAUSE);
     }
 
-    /** Returns whether it is one of those that give slots to a primary without any, as both known ones do. */
+    /**
+     * Returns whether the managing operator is known to assign slots to a primary that has no slots. Both operators
+     * with a known pause command do that.
+     */
     public boolean refillsPrimaries() {
         return pause.isPresent();
     }
 
-    /** OT-CONTAINER-KIT sends CLUSTER REPLICATE to each replica whose link is down ({@code RepairStaleReplication}). */
+    /**
+     * Returns the warning that the managing operator may abort the full sync of a replica. The redis-operator of
+     * OT-CONTAINER-KIT sends CLUSTER REPLICATE to each replica whose link is down ({@code RepairStaleReplication}).
+     */
     public String restartsCopies() {
         return "The operator that manages " + name
                 + " may abort each copy, by attaching the replica again. Pause it until the replica is in sync, "

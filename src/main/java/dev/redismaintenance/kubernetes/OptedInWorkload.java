@@ -9,11 +9,12 @@ import java.util.Optional;
 /**
  * The pods of one controller that have opted in to automatic maintenance.
  *
- * @param annotatedUid the UID of the StatefulSet of this name that has, or last had, the annotation
- * @param inherited    the present StatefulSet is a later one, and lacks the annotation
- * @param connection   the StatefulSet's annotation for that, whose change calls for a new check
- * @param pods         sorted by name
- * @param placement    the value of that annotation on the workload, its pods or its namespace
+ * @param annotatedUid the UID of the StatefulSet of this name that has, or last had, the opt-in annotation
+ * @param inherited whether the StatefulSet was recreated without the annotation, and keeps the opt-in of its
+ *     predecessor
+ * @param connection the StatefulSet's annotation with the connection settings. A change of it triggers a new check
+ * @param pods sorted by name
+ * @param placement the value of the placement annotation on the StatefulSet, its pods or its namespace
  */
 public record OptedInWorkload(
         String name,
@@ -36,7 +37,10 @@ public record OptedInWorkload(
         pods = List.copyOf(pods);
     }
 
-    /** Returns the name of the pod's controller. A pod without one belongs to the StatefulSet that would adopt it. */
+    /**
+     * Returns the name of the pod's controller. For a pod without a controller, returns the name of the StatefulSet
+     * that would adopt the pod.
+     */
     public static String nameOf(PodFacts pod) {
         return pod.reach()
                 .controller()
@@ -51,8 +55,12 @@ public record OptedInWorkload(
     }
 
     /**
-     * Returns the pods at which the search for a cluster begins. They are of one workload, because the others may have left the cluster.
-     * A seed may get its password, which the annotation ignore forbids unless the workload itself has opted in.
+     * Returns the pods that the operator contacts first to discover the cluster. All of them are from one workload,
+     * because the pods of the other workloads may no longer be members of that cluster.
+     *
+     * <p>The operator may send a password to these pods. So a pod with the annotation
+     * {@code redis-maintenance.dev/ignore} is omitted, unless its workload has opted in itself and not only through its
+     * namespace.
      */
     public static List<PodFacts> seedsOf(List<OptedInWorkload> workloads) {
         return workloads.stream()

@@ -10,14 +10,17 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Lists in pages. Each page is reduced to what the caller keeps before the next one is requested. */
+/**
+ * Lists Kubernetes objects page by page, to save memory. Each page is reduced to the values that the caller keeps
+ * before the next page is requested.
+ */
 public final class PagedList {
     /** Objects per page. A pod or a Kubernetes Node is 10 to 20 KB of JSON, and several times as much once it is parsed. */
     public static final long SIZE = 100;
 
     private PagedList() {}
 
-    /** @param keep returns what is kept of an object, or empty */
+    /** @param keep returns the value to keep for an object, or empty to skip the object */
     public static <T extends HasMetadata, V> List<V> list(
             String resource, Listable<? extends KubernetesResourceList<T>> source, Function<T, Optional<V>> keep)
             throws KubernetesException {

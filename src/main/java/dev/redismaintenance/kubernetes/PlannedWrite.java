@@ -6,7 +6,10 @@ import dev.redismaintenance.cluster.pod.Mark;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.view.Placement;
 
-/** A write that a maintenance will need, for a server-side dry run. */
+/**
+ * A write to Kubernetes that a maintenance will need later. The operator first sends it as a server-side dry run, to
+ * learn whether the API server would refuse it.
+ */
 public sealed interface PlannedWrite {
     record CreateSnapshot(String name, Placement placement) implements PlannedWrite {}
 

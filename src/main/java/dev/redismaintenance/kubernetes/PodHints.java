@@ -3,13 +3,15 @@ package dev.redismaintenance.kubernetes;
 import java.util.Optional;
 
 /**
- * Hints from a pod's spec and status on why its server is unreachable or refuses the login. They are used in messages.
+ * Hints from a pod's spec and status on why its Redis server is unreachable or refuses the login. They are used in
+ * messages.
  *
- * @param failing  why its server does not run, and what to do
- * @param pending  why the pod is not scheduled
- * @param password the Secret from which its containers read a password
- * @param mesh     the name of its service mesh sidecar
- * @param tlsSecret a mounted Secret that looks like certificates, if the spec does not name the files of its server
+ * @param failing why the server does not run, and what to do about it
+ * @param pending why the pod is not scheduled
+ * @param password the Secret from which the pod's containers read a password
+ * @param mesh the name of the pod's service mesh sidecar
+ * @param tlsSecret a mounted Secret whose name suggests certificates; only set if the pod's spec does not name the
+ *     server's TLS files
  */
 public record PodHints(
         Optional<String> failing,

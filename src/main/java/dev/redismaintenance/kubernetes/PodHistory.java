@@ -3,7 +3,7 @@ package dev.redismaintenance.kubernetes;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import java.util.Optional;
 
-/** Learns what a server's pod was before a change, and what it is now. It must not block. */
+/** Is called for each change of a Redis pod, with the pod's state before and after the change. It must not block. */
 @FunctionalInterface
 public interface PodHistory {
 

@@ -8,13 +8,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The pods of a namespace that a decision depends on. They are found even if they do not look like servers.
+ * Selects the pods of a namespace that a decision depends on. A selected pod is found even if it does not look like a
+ * Redis server.
  *
- * @param fresh       those of the names that are read from the API server instead of the informer's cache
+ * @param fresh the subset of {@code names} that is read from the API server instead of the informer's cache
  * @param controllers selects the pods of these controllers
- * @param addresses   selects the pods with these IPs
- * @param machines    selects the pods on these workers
- * @param all         selects every pod, which is expensive in a big namespace
+ * @param addresses selects the pods with these IPs
+ * @param machines selects the pods on these workers
+ * @param all selects every pod, which is expensive in a big namespace
  */
 public record PodQuery(
         Set<String> names,
@@ -38,7 +39,7 @@ public record PodQuery(
         return new PodQuery(Set.copyOf(names), Set.of(), Set.of(), Set.of(), Set.of(), false);
     }
 
-    /** Returns the query that costs one request for each name. */
+    /** Returns a query that reads these pods from the API server, at the cost of one request for each name. */
     public static PodQuery fresh(Collection<String> names) {
         return new PodQuery(Set.copyOf(names), Set.copyOf(names), Set.of(), Set.of(), Set.of(), false);
     }
@@ -55,7 +56,7 @@ public record PodQuery(
         return new PodQuery(Set.of(), Set.of(), Set.of(), Set.of(), Set.of(machine), false);
     }
 
-    /** Returns the query for the pods of both. */
+    /** Returns a query for all pods that this query or the other query selects. */
     public PodQuery and(PodQuery other) {
         return new PodQuery(
                 union(names, other.names),

@@ -4,26 +4,38 @@ import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.pod.ScaleDown;
 import java.util.Optional;
 
-/** What the webhook needs to know. Every answer comes from a cache, also while the API server cannot be reached. */
+/**
+ * Tells the webhook which pods are protected. Every method answers from a cache, so the webhook keeps working while the
+ * API server cannot be reached.
+ */
 public interface ProtectedPods {
     /** Returns the pod if it has opted in to automatic maintenance. */
     Optional<PodFacts> find(String namespace, String name);
 
-    /** Returns whether a StatefulSet that has opted in has a pod of this name, which the cache may lack while it is recreated. */
+    /**
+     * Returns whether the cache lacks this pod although a StatefulSet that has opted in should have a pod of this name.
+     * That happens while the pod is being recreated.
+     */
     boolean expects(String namespace, String name);
 
-    /** Returns whether the pod's StatefulSet would replace it while the others run. A scale-down and the strategy Recreate do not. */
+    /**
+     * Returns whether the pod's StatefulSet would recreate the pod while its other pods keep running. Returns false if
+     * a scale-down removes the pod, or if the update strategy Recreate stops all pods at once.
+     */
     boolean isKept(String namespace, PodFacts pod);
 
-    /** Returns whether a pod that may be gone by now has opted in, and is not removed for good by its StatefulSet. */
+    /**
+     * Returns whether the pod has opted in, and its StatefulSet does not remove it permanently. The pod may already
+     * have been deleted.
+     */
     default boolean wouldHold(String namespace, PodFacts pod) {
         return find(namespace, pod.name()).isPresent() && isKept(namespace, pod);
     }
 
-    /** Returns how the StatefulSet of the pod removes it for good, if it does. */
+    /** Describes the scale-down that removes the pod, or returns empty if its StatefulSet still wants the pod. */
     Optional<ScaleDown> scaleDown(String namespace, String pod);
 
-    /** Returns the cause if the last check has found that a drain of the pod's worker would not end. */
+    /** Returns why a drain of the pod's worker would never finish, if the last check of the cluster has found that. */
     Optional<String> whyNotDrainable(String namespace, PodFacts pod);
 
     /** Returns whether the Kubernetes Node is cordoned or marked for removal. */

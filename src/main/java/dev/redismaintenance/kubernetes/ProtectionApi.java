@@ -4,22 +4,30 @@ import dev.redismaintenance.api.ProtectedClusterStatus;
 import java.util.List;
 import java.util.Set;
 
-/** What the check of protected clusters reads and writes, beside {@link Kubernetes}. The first four methods read only caches. */
+/**
+ * The Kubernetes calls that the check of protected clusters needs in addition to {@link Kubernetes}. A "report" is a
+ * ProtectedCluster resource. The first four methods read only caches.
+ */
 public interface ProtectionApi {
-    /** Returns the namespaces with workloads that have opted in, or with reports. One whose reports cannot be watched is left out. */
+    /**
+     * Returns the namespaces that have a workload that has opted in, or a ProtectedCluster. A namespace is omitted
+     * while the operator cannot watch its ProtectedClusters.
+     */
     Set<String> namespaces();
 
     List<OptedInWorkload> workloads(String namespace);
 
-    /** Returns the reported workloads that have lost their annotation, and still run. */
+    /**
+     * Returns the workloads that a ProtectedCluster lists and that still run, but have lost their opt-in annotation.
+     */
     List<OptedInWorkload> formerWorkloads(String namespace);
 
     List<StoredReport> reports(String namespace);
 
-    /** @throws KubernetesException a conflict if the report exists */
+    /** @throws KubernetesException with a conflict if a ProtectedCluster of this name already exists */
     StoredReport create(String namespace, String name) throws KubernetesException;
 
-    /** @throws KubernetesException a conflict if the report has changed since */
+    /** @throws KubernetesException with a conflict if the ProtectedCluster has changed since it was read */
     void write(String namespace, StoredReport report, ProtectedClusterStatus status) throws KubernetesException;
 
     void delete(String namespace, StoredReport report) throws KubernetesException;

@@ -3,7 +3,7 @@ package dev.redismaintenance.kubernetes;
 /**
  * One limit of a ResourceQuota.
  *
- * @param name that of the ResourceQuota
+ * @param name the name of the ResourceQuota
  * @param resource the key of the limit, such as {@code count/configmaps}
  */
 public record Quota(String name, String resource, long used, long limit) {}

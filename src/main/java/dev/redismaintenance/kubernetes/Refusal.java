@@ -7,11 +7,13 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Why the API server refuses a write although the operator has the permission, and what helps. The sentence tells the cause, because the
- * status code does not: a policy can choose among four codes, and a webhook any. The sentences are those of Kubernetes 1.34.
+ * The reasons for which the API server refuses a write although RBAC allows it, each with advice for the user. The
+ * reason is recognised by the text of the error, because the status code is ambiguous: an admission policy can choose
+ * among four codes, and a webhook can use any code. The patterns match the messages of Kubernetes 1.34.
  */
 public enum Refusal {
-    // webhooks and policies come first, because their authors can quote any of the other sentences
+    // The first match wins. Webhooks and policies come first, because their messages can contain any of the other
+    // texts.
     WEBHOOK("^admission webhook \"[^\"]*\" denied the request", "Ask the owner of that webhook to allow this write"),
     POLICY(
             "[Pp]olicy '[^']*' (with binding '[^']*' )?denied request",
@@ -29,7 +31,7 @@ public enum Refusal {
             "\" is invalid: ",
             "Check that the CRD is that of this version of the operator, and what mutating webhooks change. "
                     + "Otherwise report this as a bug"),
-    /** Another admission plugin, or a proxy before the API server. */
+    /** Another admission plugin, or a proxy in front of the API server, has refused the write. */
     UNKNOWN("", "Ask the administrator of this Kubernetes cluster to allow this write");
 
     /** Bad request, forbidden, too large and unprocessable: the same request would get the same answer again. */
@@ -45,7 +47,10 @@ public enum Refusal {
         this.advice = advice;
     }
 
-    /** Returns the cause of a failed write. Returns empty for a missing permission, and for what may pass, such as a conflict. */
+    /**
+     * Returns why a write was refused. Returns empty for a missing RBAC permission, and for a temporary failure such as
+     * a conflict.
+     */
     public static Optional<Refusal> of(KubernetesClientException e) {
         String text = StatusText.whole(e);
         return Stream.of(values())
@@ -59,7 +64,10 @@ public enum Refusal {
         return advice;
     }
 
-    /** @param creates the operator creates the object, so it can add labels and annotations */
+    /**
+     * @param creates whether the refused write creates an object, to which the operator could add labels and
+     *     annotations
+     */
     String advice(String serverSentence, boolean creates) {
         boolean metadata = creates
                 && (this == WEBHOOK || this == POLICY)

@@ -9,10 +9,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * What the annotations of a cluster ask of its placement, and how far that has come.
+ * The input for the placement repair of one cluster: what its annotations ask for, and the stored progress.
  *
- * @param workloads those of the cluster that have opted in
- * @param seeds the pods at which the search for the cluster begins
+ * @param workloads the workloads of the cluster that have opted in
+ * @param seeds the pods that the operator contacts first to discover the cluster
  */
 public record RepairRequest(StoredReport report, List<OptedInWorkload> workloads, List<PodFacts> seeds) {
 
@@ -20,7 +20,11 @@ public record RepairRequest(StoredReport report, List<OptedInWorkload> workloads
         this(report, workloads, OptedInWorkload.seedsOf(workloads));
     }
 
-    /** A swap has to end also if the cluster loses its annotations meanwhile, so the pods of former workloads count then. */
+    /**
+     * Creates the request for the cluster of this ProtectedCluster. If replicas are changing their shards while the
+     * cluster loses its opt-in, that change must still finish. The request then uses the pods of the workloads that the
+     * ProtectedCluster still lists.
+     */
     public static RepairRequest of(StoredReport report, List<OptedInWorkload> all, List<PodFacts> pods) {
         Set<String> names = report.workloads().stream()
                 .map(ProtectedClusterStatus.Workload::name)

@@ -5,17 +5,20 @@ import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** Reads the API server's own sentence from a failure. The exception's message adds the URL and the Java object of the status. */
+/**
+ * Extracts the API server's error message from an exception of the client. The exception's own message is too noisy for
+ * users, because it adds the URL and a dump of the Status object.
+ */
 public final class StatusText {
-    /** An event has 1000 characters, and the advice has to fit as well. */
+    /** The message of a Kubernetes event is limited to 1000 characters, and must also hold the operator's advice. */
     static final int LONGEST = 600;
 
-    /** Webhooks answer with several lines, and their authors choose the characters. */
+    /** Matches white space and control characters. The error of a webhook can have several lines and any characters. */
     private static final Pattern GAPS = Pattern.compile("[\\s\\p{Cc}\\p{Cf}\\p{Z}]+");
 
     private StatusText() {}
 
-    /** Returns one line of any length. */
+    /** Returns the whole message as one line. */
     static String whole(KubernetesClientException e) {
         String text = Optional.ofNullable(e.getStatus())
                 .map(StatusText::message)
@@ -23,7 +26,9 @@ public final class StatusText {
         return GAPS.matcher(text).replaceAll(" ").strip();
     }
 
-    /** Returns one line of at most {@link #LONGEST} characters, and a mark if it was cut. */
+    /**
+     * Returns the message as one line. A message that exceeds {@link #LONGEST} characters is cut, and ends with "...".
+     */
     public static String of(KubernetesClientException e) {
         String text = whole(e);
         if (text.length() <= LONGEST) {

@@ -13,10 +13,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A ProtectedCluster as the API server has it.
+ * The parts of a stored ProtectedCluster resource that the operator reads.
  *
- * @param version its resourceVersion, which a write has to name
- * @param status  empty between its creation and its first status
+ * @param version the resourceVersion, which a write sends as its precondition
+ * @param status empty from the creation of the resource until its first status is written
  */
 public record StoredReport(String name, String version, Optional<ProtectedClusterStatus> status, RepairRecord repair) {
     private static final Logger LOG = LoggerFactory.getLogger(StoredReport.class);
@@ -33,7 +33,10 @@ public record StoredReport(String name, String version, Optional<ProtectedCluste
                 repairOf(resource.getMetadata()));
     }
 
-    /** A new plan also gives each shard a replica, so a record that somebody has damaged need not stop the repair. */
+    /**
+     * Reads the progress of the placement repair from its annotation. A damaged annotation is ignored. The repair then
+     * plans anew, and the new plan also gives each shard a replica.
+     */
     private static RepairRecord repairOf(ObjectMeta metadata) {
         try {
             return Optional.ofNullable(metadata.getAnnotations())
@@ -51,7 +54,11 @@ public record StoredReport(String name, String version, Optional<ProtectedCluste
         }
     }
 
-    /** Returns whether the cluster's pass has to look at the repair. So no step is taken before the status has shown steps. */
+    /**
+     * Returns whether the reconciliation of the cluster has to work on the placement repair. That is the case if
+     * progress is stored, or if the status lists steps and the annotation allows a repair. So the operator takes no
+     * step before the status has shown the planned steps.
+     */
     public boolean needsPass() {
         return !repair.equals(RepairRecord.NONE)
                 || status.map(ProtectedClusterStatus::repair)
@@ -60,7 +67,11 @@ public record StoredReport(String name, String version, Optional<ProtectedCluste
                         .isPresent();
     }
 
-    /** The status lists the held workers first. So a worker that it has left out may be held only if all listed workers are. */
+    /**
+     * Returns why the worker could not be drained. The status lists only some workers, and those that cannot be drained
+     * come first. So an omitted worker can be undrainable only if all listed workers are undrainable. In that case the
+     * omitted worker gets the message of the first listed worker.
+     */
     public Optional<String> whyNotDrainable(String worker) {
         List<ProtectedClusterStatus.Worker> listed =
                 status.map(ProtectedClusterStatus::workers).orElse(List.of());

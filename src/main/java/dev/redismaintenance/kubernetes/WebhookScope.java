@@ -4,7 +4,7 @@ package dev.redismaintenance.kubernetes;
 public enum WebhookScope {
     SELECTED,
     EXCLUDED,
-    /** It has conditions or selectors that only the API server can evaluate. */
+    /** The configuration has match conditions or selectors that only the API server can evaluate. */
     UNDECIDED,
     NO_CONFIGURATION
 }

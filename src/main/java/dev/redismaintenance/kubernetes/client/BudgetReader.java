@@ -21,14 +21,17 @@ final class BudgetReader {
     private BudgetReader() {}
 
     /**
-     * Returns empty if the budget selects none of the pods.
+     * Returns the budget with the pods that it selects, or empty if it selects none of the pods. An ordinary budget is
+     * matched against the labels that a pod has once it is released. A {@link ClosedBudget} is matched against the
+     * labels that a pod has before that.
      *
-     * @param labels those of each pod, by its name
+     * @param labels the labels of each pod, by the name of the pod
      */
     static Optional<DisruptionBudget> read(PodDisruptionBudget budget, Map<String, Map<String, String>> labels) {
         boolean closed = ClosedBudget.is(budget);
         Set<String> pods = labels.keySet().stream()
-                .filter(pod -> Selectors.matches(budget.getSpec().getSelector(), released(labels.get(pod), !closed)))
+                .filter(pod ->
+                        Selectors.matches(budget.getSpec().getSelector(), withReleaseLabel(labels.get(pod), !closed)))
                 .collect(Collectors.toSet());
         ObjectMeta meta = budget.getMetadata();
         Optional<DisruptionBudget.Counts> counts = Optional.ofNullable(budget.getStatus())
@@ -47,9 +50,9 @@ final class BudgetReader {
                 .filter(found -> !pods.isEmpty());
     }
 
-    private static Map<String, String> released(Map<String, String> labels, boolean isSo) {
+    private static Map<String, String> withReleaseLabel(Map<String, String> labels, boolean released) {
         Map<String, String> changed = new HashMap<>(labels);
-        changed.compute(MarkText.DRAINABLE, (name, before) -> isSo ? "true" : null);
+        changed.compute(MarkText.DRAINABLE, (name, before) -> released ? "true" : null);
         return changed;
     }
 
@@ -62,7 +65,11 @@ final class BudgetReader {
                 failure(status));
     }
 
-    /** The controller does not advance {@code observedGeneration} when it fails ({@code failSafe} in {@code disruption.go}). */
+    /**
+     * Returns the error of the disruption controller, if it has failed on this budget. Such a status counts even if it
+     * looks outdated, because the controller does not advance {@code observedGeneration} when it fails
+     * ({@code failSafe} in {@code disruption.go}).
+     */
     private static Optional<String> failure(PodDisruptionBudgetStatus status) {
         return status.getConditions().stream()
                 .filter(condition -> "SyncFailed".equals(condition.getReason()))

@@ -13,21 +13,24 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** Finds the pod that has an IP address. The informers keep only the pods of servers, so it asks the API server. */
+/**
+ * Finds the pod of a Redis client by its IP address. This class asks the API server, because the informers keep only
+ * the pods of Redis servers.
+ */
 final class ClientPodFinder {
     private static final Set<String> ENDED = Set.of("Succeeded", "Failed");
-    /** The address comes from a server, and goes into a field selector. */
+    /** The address is validated, because it comes from a Redis server and becomes part of a field selector. */
     private static final Pattern IP = Pattern.compile("[0-9a-fA-F:.]+");
 
     private ClientPodFinder() {}
 
-    /** @param namespaces are searched in this order; none stands for all */
+    /** @param namespaces the namespaces to search, in this order; an empty list means all namespaces */
     static Optional<ClientPod> find(KubernetesClient client, List<String> namespaces, String ip)
             throws KubernetesException {
         if (!IP.matcher(ip).matches()) {
             return Optional.empty();
         }
-        // resourceVersion 0 has the API server answer from its cache, instead of reading every pod from etcd
+        // With resourceVersion 0, the API server answers from its cache instead of reading every pod from etcd.
         ListOptions options = new ListOptionsBuilder().withResourceVersion("0").build();
         var pods = client.pods();
         for (String namespace : namespaces.isEmpty() ? List.of("") : namespaces) {

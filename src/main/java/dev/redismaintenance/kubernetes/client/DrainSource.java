@@ -111,7 +111,10 @@ public record DrainSource(Informers informers, Set<String> removalTaints) implem
                         .isPresent();
     }
 
-    /** A recreated StatefulSet adopts a pod and deletes it within milliseconds, so the caches may still lack the owner or the set. */
+    /**
+     * Looks the StatefulSet up by name, and falls back on an inherited opt-in. A recreated StatefulSet can adopt a pod
+     * and delete it within milliseconds, so the caches may still lack the pod's owner reference or the new StatefulSet.
+     */
     @Override
     public boolean isKept(String namespace, PodFacts pod) {
         String name = OptedInWorkload.nameOf(pod);
@@ -128,7 +131,8 @@ public record DrainSource(Informers informers, Set<String> removalTaints) implem
                         .filter(set -> set.keeps(pod.name()) && !set.deleted())
                         .isPresent();
         OptIns optIns = informers.optIns();
-        // Sentinel and single servers in an annotated namespace have no report, and nothing to hand over
+        // A namespace's annotation also covers Sentinel and standalone servers, which have nothing to hand over. They
+        // are recognised by having no ProtectedCluster.
         boolean ofCluster =
                 optIns.isReported(namespace, pod) || !informers.watching(Informers.Kind.PROTECTED_CLUSTERS, namespace);
         return wanted && (optIns.byWorkload(namespace, pod) || (ofCluster && optIns.byNamespace(namespace, pod)));
@@ -193,7 +197,7 @@ public record DrainSource(Informers informers, Set<String> removalTaints) implem
         return informers.nodes().map(nodes -> nodes.stream().map(this::machine).toList());
     }
 
-    /** Returns a reader that judges a worker like {@link #isLeaving}, but asks the API server. */
+    /** Returns a reader that answers the question of {@link #isLeaving} from the API server instead of the cache. */
     public FreshWorkers freshWorkers(KubernetesClient client) {
         return name -> ApiCalls.get("nodes", client.nodes().withName(name))
                 .map(this::machine)

@@ -10,11 +10,14 @@ import dev.redismaintenance.snapshot.SnapshotMap;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Sends a planned write through the method that sends the real one, so that admission sees the same request. */
+/**
+ * Sends a {@link PlannedWrite} as a dry run. It calls the same method as the real write does, so that admission
+ * webhooks and policies see the same request.
+ */
 final class DryRunWrites {
     private DryRunWrites() {}
 
-    /** @param dryRun marks each of its writes as a dry run */
+    /** @param dryRun a {@link Kubernetes} that sends every write as a dry run */
     static void send(Kubernetes dryRun, String namespace, PlannedWrite write) throws KubernetesException {
         switch (write) {
             case PlannedWrite.CreateSnapshot snapshot ->

@@ -7,7 +7,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 
-/** Keeps values for a fixed time. Each write drops those that have expired, so the values of a deleted namespace do not pile up. */
+/**
+ * A map that keeps each value for a fixed time. Each {@link #put} removes all expired values, so that the values of
+ * deleted namespaces do not pile up.
+ */
 final class ExpiringValues<K, V> {
     private final long lifetime;
     private final LongSupplier nanoTime;

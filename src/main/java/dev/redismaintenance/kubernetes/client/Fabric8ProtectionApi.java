@@ -24,9 +24,12 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** {@link ProtectionApi} with the informers and the fabric8 client. */
+/** Implements {@link ProtectionApi} with the informers and the fabric8 client. */
 public final class Fabric8ProtectionApi implements ProtectionApi {
-    /** Argo CD takes every object with its tracking label for its own, and {@code createdObjects} may add that label. */
+    /**
+     * These annotations keep Argo CD from pruning a ProtectedCluster or showing it as out of sync. Argo CD manages
+     * every object that has its tracking label, and the chart value {@code createdObjects} may add that label.
+     */
     private static final Map<String, String> NOT_FROM_GIT = Map.of(
             "argocd.argoproj.io/compare-options", "IgnoreExtraneous", "argocd.argoproj.io/sync-options", "Prune=false");
 
@@ -70,7 +73,10 @@ public final class Fabric8ProtectionApi implements ProtectionApi {
         return informers.optIns().formerWorkloads(namespace);
     }
 
-    /** A cordon can change the verdict, so it counts as a change of the pod. */
+    /**
+     * Adds the cordon of the pod's worker to the pod's facts. A cordon can change the result of the cluster's check, so
+     * it has to look like a change of the pod.
+     */
     private PodFacts withCordon(PodFacts pod) {
         return pod.kubernetesNode()
                 .flatMap(informers::node)
@@ -84,7 +90,10 @@ public final class Fabric8ProtectionApi implements ProtectionApi {
         return informers.optIns().reports(namespace);
     }
 
-    /** The report has no owner, because it has to outlive a StatefulSet that is deleted without its pods. */
+    /**
+     * The ProtectedCluster has no owner reference, because it has to outlive a StatefulSet that is deleted without its
+     * pods.
+     */
     @Override
     public StoredReport create(String namespace, String name) throws KubernetesException {
         ProtectedCluster resource = new ProtectedCluster();

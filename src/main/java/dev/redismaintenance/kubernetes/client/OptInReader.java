@@ -14,9 +14,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Reads from the API server, past all caches, what has opted in to automatic maintenance.
+ * Reads which StatefulSets and pods have opted in to automatic maintenance, from the API server and not from a cache.
  *
- * @param served the namespaces that the operator serves; none stands for all
+ * @param served the namespaces that the operator serves; an empty list means all namespaces
  */
 public record OptInReader(KubernetesClient client, List<String> served) implements FreshOptIns {
     @Override
@@ -52,7 +52,10 @@ public record OptInReader(KubernetesClient client, List<String> served) implemen
                 "nodemaintenances", client.resources(NodeMaintenance.class).inNamespace(namespace), Optional::of);
     }
 
-    /** An operator that serves only some namespaces may not read their annotations. */
+    /**
+     * Returns whether the namespace has opted in. Returns false if the operator serves only some namespaces, because
+     * the operator then has no permission to read Namespaces.
+     */
     private boolean isAnnotated(String namespace) throws KubernetesException {
         return served.isEmpty()
                 && !PagedList.list(

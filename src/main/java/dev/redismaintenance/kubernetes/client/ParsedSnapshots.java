@@ -12,9 +12,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Lists snapshots, and parses each version of one only once. Every step reads all of them, and each describes a whole cluster. */
+/**
+ * Lists the snapshot ConfigMaps, and parses each version of a ConfigMap only once. Parsing is costly, because every
+ * step of a maintenance reads all snapshots, and each snapshot describes a whole cluster.
+ */
 final class ParsedSnapshots {
-    /** The last list of each namespace, by UID and resourceVersion. A maintenance at rest lists once a minute. */
+    /**
+     * The snapshots of the last list in each namespace, by UID and resourceVersion. They are kept for two minutes,
+     * because an idle maintenance lists the snapshots once a minute.
+     */
     private final ExpiringValues<String, Map<String, Snapshot>> last =
             new ExpiringValues<>(Duration.ofMinutes(2), System::nanoTime);
 

@@ -13,7 +13,10 @@ final class QuotaReader {
 
     private QuotaReader() {}
 
-    /** A quota with scopes gives no limit, because scopes select only pods and volume claims. */
+    /**
+     * Returns no limits for a quota with scopes, because scopes select only pods and volume claims, which the operator
+     * does not create.
+     */
     static List<Quota> read(ResourceQuota quota) {
         ResourceQuotaStatus status = quota.getStatus();
         boolean scoped = quota.getSpec() != null

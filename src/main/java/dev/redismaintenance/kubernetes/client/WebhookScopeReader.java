@@ -13,13 +13,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Reads whether the webhook's configuration selects a namespace. With the policy Ignore, nothing else tells that from a failed call. */
+/**
+ * Reads whether the webhook's configuration selects a namespace. With {@code failurePolicy: Ignore}, an eviction passes
+ * both if the namespace is excluded and if the call of the webhook fails. Only the configuration tells which of the two
+ * has happened.
+ */
 record WebhookScopeReader(KubernetesClient client, String configuration) {
     private static final String NAME_LABEL = "kubernetes.io/metadata.name";
     private static final String OWN_CONDITIONS = "redis-maintenance.dev/";
     private static final String RESOURCE = "validatingwebhookconfigurations";
 
-    /** The resource is generic, because the classes of its API group are left out of the build. */
+    /** Reads the configuration as a generic resource, because the build omits fabric8's classes for its API group. */
     WebhookScope of(String namespace) throws KubernetesException {
         ResourceDefinitionContext kind = new ResourceDefinitionContext.Builder()
                 .withGroup("admissionregistration.k8s.io")
@@ -62,7 +66,10 @@ record WebhookScopeReader(KubernetesClient client, String configuration) {
                 labels);
     }
 
-    /** An operator that serves only some namespaces may not read their labels. */
+    /**
+     * Returns the labels of the namespace, or empty if they cannot be read. An operator that serves only some
+     * namespaces has no permission to read Namespaces.
+     */
     private Optional<Map<String, String>> labels(String namespace) throws KubernetesException {
         try {
             return ApiCalls.call("list", "namespaces", client.namespaces().withField("metadata.name", namespace)::list)

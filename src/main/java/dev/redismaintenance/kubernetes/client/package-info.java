@@ -1,2 +1,2 @@
-/** The implementation of the interface with the fabric8 client. */
+/** Implements the interfaces of the package {@code kubernetes} with the fabric8 client. */
 package dev.redismaintenance.kubernetes.client;

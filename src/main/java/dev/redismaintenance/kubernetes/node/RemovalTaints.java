@@ -10,8 +10,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Recognises that an autoscaler or a cloud provider is about to remove a Kubernetes Node. Only taints that are set when the pods must leave
- * count. Taints of candidates, and of Nodes that wait for their turn, are often taken back.
+ * Recognises that an autoscaler or a cloud provider is about to remove a worker. A taint counts only if it is set at
+ * the moment when the pods must be evicted. Taints that mark a worker as a candidate, or as next in line, do not count,
+ * because they are often removed again.
  */
 public final class RemovalTaints {
     private static final String AUTOSCALER = "ToBeDeletedByClusterAutoscaler";
@@ -39,7 +40,7 @@ public final class RemovalTaints {
     /**
      * Returns why the Node will be removed, or empty.
      *
-     * @param further the keys of the taints that the administrator has added
+     * @param further the keys of removal taints that the administrator has configured in addition
      */
     public static Optional<String> of(Node node, Set<String> further) {
         if (node.getMetadata().getDeletionTimestamp() != null) {
@@ -49,8 +50,9 @@ public final class RemovalTaints {
     }
 
     /**
-     * Returns whether the pods may have only minutes to leave. Karpenter waits for as long as it takes, except after the notice of a spot
-     * instance. Its taint is the same then.
+     * Returns whether the pods may have only minutes to be evicted. Karpenter normally waits as long as the drain
+     * takes, but not after the interruption notice of a spot instance. Karpenter sets the same taint in both cases, so
+     * every spot instance with that taint counts as having a deadline.
      */
     public static boolean hasDeadline(Node node, Set<String> further) {
         Map<String, String> labels =
@@ -59,7 +61,10 @@ public final class RemovalTaints {
         return keys(node, further).anyMatch(key -> spot || !key.startsWith("karpenter.sh/"));
     }
 
-    /** Returns whether the Node goes down even if its pods are held. cluster-autoscaler gives up instead. */
+    /**
+     * Returns whether the worker goes down at its deadline even if pods are still on it. That is false for
+     * cluster-autoscaler, which cancels the removal instead.
+     */
     public static boolean isForced(Node node, Set<String> further) {
         return hasDeadline(node, further) && !keys(node, further).allMatch(AUTOSCALER::equals);
     }

@@ -16,7 +16,7 @@ public final class AutomaticOptIn {
         return Optional.ofNullable(metadata).map(ObjectMeta::getAnnotations).map(all -> all.get(ANNOTATION));
     }
 
-    /** Returns what the annotation says, unless it is missing or invalid. */
+    /** Returns the annotation as a boolean, or empty if it is missing or is neither "true" nor "false". */
     public static Optional<Boolean> choice(ObjectMeta metadata) {
         return value(metadata)
                 .filter(text -> text.equals("true") || text.equals("false"))

@@ -6,7 +6,10 @@ import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudgetSpec;
 import java.util.Set;
 
-/** Recognises the budget of {@code docs/closed-budget.md}: it never allows an eviction, and leaves released pods out. */
+/**
+ * Recognises a "closed" PodDisruptionBudget ({@code docs/closed-budget.md}). Such a budget allows no eviction at all,
+ * but its selector excludes the pods that the operator has released.
+ */
 public final class ClosedBudget {
     private ClosedBudget() {}
 

@@ -5,11 +5,16 @@ import io.fabric8.kubernetes.api.model.ObjectReference;
 import io.fabric8.kubernetes.api.model.ObjectReferenceBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 
-/** Names the object on which an event about a pod outlives that pod. */
+/**
+ * Chooses the object on which to record an event about a pod, so that the event is still visible after the pod is gone.
+ */
 public final class ControllerReference {
     private ControllerReference() {}
 
-    /** Returns the pod's controller, or the pod if it has none. {@code kubectl describe} finds events by the UID. */
+    /**
+     * Returns a reference to the pod's controller, or to the pod if it has no controller. The reference includes the
+     * UID, because {@code kubectl describe} finds events by UID.
+     */
     public static ObjectReference of(Pod pod) {
         ObjectReferenceBuilder reference =
                 new ObjectReferenceBuilder().withNamespace(pod.getMetadata().getNamespace());

@@ -10,7 +10,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
-/** Reads from a pod whether it was asked to leave, and who has let it go. */
+/**
+ * Reads from a pod's metadata whether somebody has asked to stop the pod, and who has labelled the pod as drainable.
+ */
 final class DisruptionApprovalReader {
 
     private DisruptionApprovalReader() {}
@@ -24,14 +26,16 @@ final class DisruptionApprovalReader {
                 Optional.ofNullable(annotations.get(MarkText.ADMITTED)).map(DisruptionApprovalReader::time));
     }
 
-    /** A garbled time counts as long ago, so that the annotation is removed. */
+    /** An unreadable time counts as long ago, so that the operator removes the annotation as expired. */
     private static Instant time(String text) {
         return TimeText.isTime(text) ? Instant.parse(text) : Instant.EPOCH;
     }
 
     /**
-     * The API server records who has set each label, also for earlier versions of the operator. If the mark has lost that record, as in a
-     * copy of the pod, the label counts as the operator's, and so it is checked.
+     * Finds out from {@code managedFields} who has set the label {@code drainable}. That also works for a label of an
+     * earlier version of the operator. A copy of a pod can lose its {@code managedFields}, so that not even the
+     * maintenance annotation is recorded as the operator's. The label then counts as the operator's label, which the
+     * operator checks, and not as a person's override.
      */
     private static DisruptionApproval.Label label(ObjectMeta pod, Map<String, String> annotations) {
         Map<String, String> labels = Objects.requireNonNullElse(pod.getLabels(), Map.of());

@@ -22,9 +22,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Evicts or deletes a pod by its uid, so that a new pod with the same name is safe. The requests are raw because the typed calls of fabric8
- * 7.5.2 fall short: {@code delete} has no uid precondition ({@code OperationSupport.handleDelete}), and {@code evict} turns a 429 into
- * {@code false}, which loses the name of the PodDisruptionBudget ({@code PodOperationsImpl.handleEvict}).
+ * Evicts or deletes a pod with its uid as a precondition, so that a new pod with the same name is never stopped. The
+ * requests are raw because the typed calls of fabric8 7.5.2 fall short: {@code delete} has no uid precondition
+ * ({@code OperationSupport.handleDelete}), and {@code evict} turns a 429 into {@code false}, which loses the name of
+ * the PodDisruptionBudget ({@code PodOperationsImpl.handleEvict}).
  */
 public final class EvictionClient {
     /** The reason of the status cause when a PodDisruptionBudget refuses an eviction. */
@@ -32,10 +33,16 @@ public final class EvictionClient {
 
     private static final String SEVERAL_BUDGETS = "more than one PodDisruptionBudget";
 
-    /** Both causes begin like this ({@code checkAndDecrement} in the API server's {@code eviction.go}). */
+    /**
+     * Finds the budget's name in the cause of a refused eviction. The API server has two messages for a refusal by a
+     * budget, and both begin like this ({@code checkAndDecrement} in {@code eviction.go}).
+     */
     private static final Pattern BUDGET_NAME = Pattern.compile("^The disruption budget (\\S+) ");
 
-    /** The API server calls the entries of both configurations at the same time, and reports the one that refuses first. */
+    /**
+     * Matches the operator's webhook in both of its configurations, the main and the fail-closed configuration. The API
+     * server calls them at the same time, and names whichever refuses first.
+     */
     private static final String OWN_WEBHOOK = "\"(disruptions|([0-9]+[.])?held)[.]redis-maintenance[.]dev\"";
 
     private static final Pattern DENIED = Pattern.compile("^admission webhook " + OWN_WEBHOOK + " denied");
@@ -55,7 +62,7 @@ public final class EvictionClient {
                 .withDeleteOptions(ifUid(uid))
                 .build();
         try {
-            // the usual client repeats a 429 for many seconds, but here 429 means that a budget refuses
+            // The normal client would retry a 429 for many seconds, but here 429 means that a budget refuses.
             ApiWrites.withoutRetries(client).raw(path(namespace, pod) + "/eviction", "POST", eviction);
             return new EvictionResult(Answer.EVICTED, "pod " + pod + " is evicted");
         } catch (KubernetesClientException e) {
@@ -71,7 +78,10 @@ public final class EvictionClient {
         }
     }
 
-    /** Asks for the eviction as a dry run. The query says so for the match conditions of the webhook, which do not see the options. */
+    /**
+     * Asks for the eviction as a dry run. The URL has {@code dryRun=All} too, because the match conditions of the
+     * webhook do not see the delete options in the body.
+     */
     public EvictionProbe probe(String namespace, String pod) throws KubernetesException {
         var eviction = new EvictionBuilder()
                 .withMetadata(ApiCalls.named(namespace, pod).build())
@@ -132,7 +142,8 @@ public final class EvictionClient {
 
     /** Returns why a PodDisruptionBudget prevents the eviction. The API server also refuses a pod that has several budgets. */
     private static Optional<String> refusal(KubernetesClientException e) {
-        // a webhook or a policy may answer in the words of a budget, but its refusal must never lead to a deletion
+        // A webhook or a policy can imitate the message of a budget. Its refusal must not count as a budget's, because
+        // the operator may delete a pod whose eviction a budget refuses.
         if (Refusal.of(e)
                 .filter(by -> by == Refusal.WEBHOOK || by == Refusal.POLICY)
                 .isPresent()) {

@@ -6,7 +6,10 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The annotation that holds a {@link LeaveRequest}, such as {@code Drain 2026-01-01T00:00:00Z}. It ends with its pod. */
+/**
+ * Writes and parses the pod annotation that stores a {@link LeaveRequest}, such as {@code Drain 2026-01-01T00:00:00Z}.
+ * A recreated pod does not have the annotation.
+ */
 public final class LeaveRequestText {
     public static final String ANNOTATION = "redis-maintenance.dev/asked-to-leave";
 
@@ -16,7 +19,7 @@ public final class LeaveRequestText {
         return request.kind() + " " + request.at();
     }
 
-    /** Returns empty for any other text, which the next request replaces. */
+    /** Returns empty for a malformed text. The next request to stop the pod overwrites such a text. */
     static Optional<LeaveRequest> read(String text) {
         String[] words = text.split(" ", 2);
         return Stream.of(LeaveRequest.Kind.values())

@@ -13,13 +13,17 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * Reads how much memory a pod's server may use. The spec of a container has the limit that is wanted, and its status the one that the
- * kubelet has applied. They differ during a resize, which can be deferred for ever, or be applied at any moment. So the lower one counts.
+ * Reads the memory limit of a pod's Redis container. The container's spec has the desired limit, and its status has the
+ * limit that the kubelet has applied. The two differ during a resize, which the kubelet may apply at any moment or
+ * never. So the lower of the two limits counts.
  */
 final class MemoryLimitReader {
     private MemoryLimitReader() {}
 
-    /** Returns 0 if there is no limit. If the server's container is unknown, the biggest counts, because sidecars are mostly small. */
+    /**
+     * Returns the limit in bytes, or 0 if there is no limit. If it is unclear which container runs Redis, the container
+     * with the highest limit counts, because sidecars are usually small.
+     */
     static long read(Pod pod) {
         List<Container> all = pod.getSpec().getContainers();
         List<Container> servers = ListeningReader.servers(all);

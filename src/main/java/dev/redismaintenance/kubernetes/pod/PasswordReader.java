@@ -60,11 +60,11 @@ public final class PasswordReader {
     private PasswordReader(PodSpec pod, Container container) {
         this.container = container;
         this.files = new SecretFiles(pod, container);
-        // the last variable of a name wins, as in the kubelet
+        // If several variables have the same name, the last variable wins, as it does in the kubelet.
         container.getEnv().forEach(variable -> variables.put(variable.getName(), variable));
     }
 
-    /** Returns none if the spec leaves open which container is the server's. */
+    /** Returns an empty list if the spec does not show which container runs the Redis server. */
     public static List<PasswordSource> read(PodSpec pod) {
         return ServerContainerReader.container(pod)
                 .map(server -> new PasswordReader(pod, server).sources())
@@ -102,7 +102,10 @@ public final class PasswordReader {
         return (name.endsWith(FILE) ? file(name) : value(name)).map(source -> source.of(user(name)));
     }
 
-    /** The variable with the same prefix comes first, such as {@code APP_USER} for {@code APP_PASSWORD}. */
+    /**
+     * Finds the user name that belongs to a password variable. A variable with the same prefix is preferred, such as
+     * {@code APP_USER} for {@code APP_PASSWORD}.
+     */
     private Optional<PasswordSource.User> user(String password) {
         String prefix = PASSWORD_SUFFIX.matcher(password).replaceFirst("");
         Stream<String> alike = Stream.of(prefix + "USER", prefix + "USERNAME").filter(name -> !prefix.isEmpty());

@@ -4,14 +4,17 @@ import dev.redismaintenance.cluster.pod.PlacementMode;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import java.util.Optional;
 
-/** Reads the annotation that allows the repair of a cluster's placement. It can stand wherever the {@link AutomaticOptIn} can. */
+/**
+ * Reads the annotation that allows the repair of a cluster's placement. It can be set on the same objects as the
+ * {@link AutomaticOptIn} annotation.
+ */
 public final class PlacementAnnotation {
-    /** A longer value is wrong anyway, and a message quotes it. */
+    /** Values are cut to this length, because messages quote them. No valid value is longer. */
     private static final int LONGEST = 30;
 
     private PlacementAnnotation() {}
 
-    /** Returns the value, whatever it is. */
+    /** Returns the value of the annotation, even if it is invalid. */
     public static Optional<String> value(ObjectMeta metadata) {
         return Optional.ofNullable(metadata)
                 .map(ObjectMeta::getAnnotations)

@@ -26,7 +26,10 @@ import java.util.stream.Stream;
  */
 public final class PodHintsReader {
     private static final String CRASH_LOOP = "CrashLoopBackOff";
-    /** The kubelet waits at most five minutes before it starts a container again. */
+    /**
+     * A crash within this time counts as part of a crash loop. The kubelet waits at most five minutes before it
+     * restarts a container.
+     */
     private static final Duration RECENT = Duration.ofMinutes(10);
 
     private static final Pattern PASSWORD = Pattern.compile("(?i).*(?:pass|_auth).*");
@@ -100,7 +103,10 @@ public final class PodHintsReader {
                         + "; delete it, so that it is recreated");
     }
 
-    /** Returns the first password source. The server's containers come first, but exporters and other sidecars log in too. */
+    /**
+     * Returns the first Secret from which a container reads a password. The Redis containers are searched first. The
+     * other containers are searched too, because exporters and other sidecars also log in to the server.
+     */
     private Optional<Login> password() {
         return Stream.concat(servers.stream(), pod.getSpec().getContainers().stream())
                 .flatMap(this::logins)

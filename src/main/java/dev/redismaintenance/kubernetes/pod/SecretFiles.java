@@ -14,15 +14,18 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Finds the key of a Secret behind a file of a container. */
+/** Finds the Secret and the key from which a file in a container is mounted. */
 record SecretFiles(PodSpec pod, Container container) {
-    /** Returns several keys only for a projected volume that has all keys of several Secrets. */
+    /**
+     * Returns the Secret keys that may provide the file. There are several candidates only if a projected volume mounts
+     * several Secrets without listing their items.
+     */
     List<PasswordSource> at(String file, String usedAs) {
         if (!file.startsWith("/")) {
             return List.of();
         }
         List<String> path = segments(file);
-        // the innermost mount hides the others, whatever its volume is
+        // The mount with the longest path hides the other mounts, even if its volume is not a Secret.
         Optional<VolumeMount> innermost = container.getVolumeMounts().stream()
                 .filter(mount -> startsWith(path, segments(mount.getMountPath())))
                 .max(Comparator.comparingInt(
@@ -34,7 +37,7 @@ record SecretFiles(PodSpec pod, Container container) {
                 .toList();
     }
 
-    /** Returns the keys behind the files of a directory of authorities. */
+    /** Returns the Secret keys that may provide the files of a directory of CA certificates with hashed file names. */
     List<PasswordSource> hashedIn(String directory) {
         Stream<KeyToPath> items = pod.getVolumes().stream()
                 .flatMap(volume -> Stream.concat(
@@ -74,7 +77,10 @@ record SecretFiles(PodSpec pod, Container container) {
                 .sorted(Comparator.comparing(source -> !source.certain()));
     }
 
-    /** A volume with items has only those files. One without has a file for each key. */
+    /**
+     * Returns the Secret key for a path in a volume. A volume with {@code items} has only the listed files. A volume
+     * without {@code items} has one file for each key of the Secret.
+     */
     private static Optional<String> key(String secret, List<KeyToPath> items, List<String> path) {
         if (secret == null || secret.isEmpty()) {
             return Optional.empty();

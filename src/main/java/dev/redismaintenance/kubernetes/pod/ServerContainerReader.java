@@ -14,11 +14,12 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Finds the container of a pod's server, and the files with which it speaks TLS: by its arguments, and else by the variables of Bitnami's
- * charts, valkey-operator and the redis-operator of OT-CONTAINER-KIT. No Secret is read.
+ * Finds the container that runs a pod's Redis server, and the server's TLS files. The paths of the files come from the
+ * container's arguments, or else from the environment variables that Bitnami's charts, valkey-operator and the
+ * redis-operator of OT-CONTAINER-KIT set. No Secret is read.
  */
 final class ServerContainerReader {
-    /** OT-CONTAINER-KIT has renamed its variable for the authority, which was {@code REDIS_TLS_CA_KEY}. */
+    /** OT-CONTAINER-KIT has renamed its variable for the CA certificate, which was {@code REDIS_TLS_CA_KEY}. */
     private static final List<String> AUTHORITY =
             List.of("REDIS_TLS_CA_FILE", "VALKEY_TLS_CA_FILE", "REDIS_TLS_CA_CERT", "REDIS_TLS_CA_KEY");
 
@@ -27,7 +28,10 @@ final class ServerContainerReader {
     private static final List<String> KEY = List.of("REDIS_TLS_KEY_FILE", "VALKEY_TLS_KEY_FILE", "REDIS_TLS_CERT_KEY");
     private static final Pattern SHELL_VARIABLE = Pattern.compile("\\$\\{?(\\w+)}?");
 
-    /** The script of Bitnami's redis-cluster resolves these names before it starts the server ({@code redis_cluster_update_ips}). */
+    /**
+     * This variable lists the host names of the cluster's nodes. The script of Bitnami's redis-cluster resolves all of
+     * them before it starts the server ({@code redis_cluster_update_ips}).
+     */
     private static final String PEERS = "REDIS_NODES";
 
     private final Container container;
@@ -53,17 +57,20 @@ final class ServerContainerReader {
                         pod, server.map(List::of).orElse(pod.getSpec().getContainers())));
     }
 
-    /** Returns empty if the spec leaves open which container is the server's. */
+    /** Returns the container of the Redis server, or empty if the spec does not show which container that is. */
     static Optional<Container> container(PodSpec pod) {
         List<Container> likely = ListeningReader.servers(pod.getContainers());
-        // sidecars often run the server's image, for its command line client
+        // Sidecars often use the Redis image to get redis-cli, so the client port decides among several candidates.
         List<Container> servers = likely.size() > 1
                 ? likely.stream().filter(ListeningReader::hasClientPort).toList()
                 : likely;
         return servers.stream().findFirst().filter(only -> servers.size() == 1);
     }
 
-    /** A server with a certificate of its own for outgoing connections may have one for clients that is no good as a client's. */
+    /**
+     * Prefers {@code tls-client-cert-file} to {@code tls-cert-file}. If a server has a separate client certificate, its
+     * server certificate may not be valid for client authentication, which the operator needs.
+     */
     private TlsFiles tls() {
         return new TlsFiles(
                 file(List.of("tls-ca-cert-file"), AUTHORITY),
@@ -85,7 +92,10 @@ final class ServerContainerReader {
                 .map(path -> new TlsFiles.File(path, files.at(path, path)));
     }
 
-    /** A script may write the setting into a file, where it has no dashes. */
+    /**
+     * Returns the values of a Redis setting in the container's command. The name also matches without the leading
+     * dashes, because a start script may write the setting into a configuration file.
+     */
     private Stream<String> argument(String setting) {
         return IntStream.range(1, words.size())
                 .filter(i -> words.get(i - 1).equals("--" + setting)

@@ -17,16 +17,20 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Tells whether the files of a pod may hold data of its server. A volume that outlasts the pod always may. One that was created with the
- * pod has data only if the server has served, which the kubelet records in the condition ContainersReady.
+ * Tells whether the files of a pod may hold data of its Redis server. A volume that outlives the pod may always hold
+ * data. A volume that was created with the pod holds data only if the server has been ready, which the kubelet records
+ * in the condition ContainersReady.
  *
- * @param servers the containers that may be the server's
- * @param statuses those of these containers
- * @param sidecarsReady whether the condition depends on these containers alone
+ * @param servers the containers that may run the Redis server
+ * @param statuses the statuses of those containers
+ * @param sidecarsReady whether all other containers are ready, so that ContainersReady reflects the server alone
  */
 record ServerData(Pod pod, List<Container> servers, List<ContainerStatus> statuses, boolean sidecarsReady) {
 
-    /** Without a probe, the kubelet reports even a server as ready that rejects its arguments. The time is an estimate. */
+    /**
+     * A run that no probe has checked counts as having served only if it lasted this long. Without a probe, the kubelet
+     * reports a container as ready even if the server rejects its arguments and exits. The duration is an estimate.
+     */
     private static final Duration SHORTEST_SERVICE = Duration.ofSeconds(10);
 
     /** Returns whether the next start of the server may find data that a deletion of the pod would lose. */
@@ -35,8 +39,9 @@ record ServerData(Pod pod, List<Container> servers, List<ContainerStatus> status
     }
 
     /**
-     * The status keeps only the last run, so a volume may have data if the pod has ever been ready. A container that still runs also
-     * has the files that its server has written outside of volumes.
+     * Returns whether any file of the pod may hold data. A writable volume counts if the pod has ever been ready,
+     * because the status describes only the container's last run. A running container that has been ready counts even
+     * without a volume, because it still has the files that the server has written outside of volumes.
      */
     boolean mayExist(Optional<Instant> runningSince) {
         boolean served = !isUnreadySince(podStart());
@@ -56,12 +61,12 @@ record ServerData(Pod pod, List<Container> servers, List<ContainerStatus> status
         return writable().anyMatch(volume -> !endsWithPod(volume));
     }
 
-    /** A script can keep the container running without its server. */
+    /** A running container is no proof that Redis has served, because a script can run without starting the server. */
     private boolean servedInPresentRun(Optional<Instant> runningSince) {
         return runningSince.isPresent() && !isUnreadySince(runningSince);
     }
 
-    /** A container that could not be started has the epoch as its start. */
+    /** Ignores a run that started at the epoch, which is the start time of a container that could not be started. */
     private boolean servedInLastRun() {
         return statuses.stream()
                 .flatMap(status -> lastRun(status).stream())
@@ -84,7 +89,10 @@ record ServerData(Pod pod, List<Container> servers, List<ContainerStatus> status
                 .findFirst();
     }
 
-    /** The kubelet sets this time after the first conditions ({@code updateStatusInternal} in status_manager.go). */
+    /**
+     * The kubelet sets the start time after the pod's first conditions ({@code updateStatusInternal} in
+     * status_manager.go). So a pod that was never ready has been unready since that time or earlier.
+     */
     private Optional<Instant> podStart() {
         return Optional.ofNullable(pod.getStatus().getStartTime()).map(Instant::parse);
     }

@@ -18,15 +18,17 @@ import java.util.stream.Stream;
 /**
  * The state of the server's container, independent of the pod's other containers.
  *
- * <p>A pod's phase and Ready condition are those of its worst container. If the image of an exporter is missing, the pod is Pending
- * although its server works. So the status of the server's own container counts, if the spec shows which one that is ({@link
- * ListeningReader#servers}).
+ * <p>A pod's phase and Ready condition are those of its worst container. If the image of an exporter is missing, the
+ * pod is Pending although its server works. So the status of the server's own container counts, if the spec shows which
+ * one that is ({@link ListeningReader#servers}).
  *
- * @param started  whether the container has run, and is restarted when it ends
+ * @param started whether the container has run, and is restarted when it ends
  * @param runningSince empty while the container does not run
- * @param sideCars the other containers that are not ready while the server is; empty if the server's container is unknown
- * @param restartsWithData the container mounts an emptyDir, and its server may have served in the present or the last run
- * @param mayHaveData the files of the container may hold data of its server
+ * @param sideCars the other containers that are not ready while the server is; empty if the server's container is
+ *     unknown
+ * @param restartsWithData whether the container mounts an emptyDir or an ephemeral volume, and its server may have
+ *     served in the present or the last run
+ * @param mayHaveData whether the files of the container may hold data of its server
  */
 record ServerStatus(
         boolean started,
@@ -72,7 +74,7 @@ record ServerStatus(
                 .map(Instant::parse);
     }
 
-    /** A container has an id from its first start on, also while it waits for the next one. */
+    /** A container has an ID from its first start on, and keeps the ID while it waits for a restart. */
     private static boolean hasRun(ContainerStatus c) {
         boolean runs = c.getState() != null && c.getState().getRunning() != null;
         return runs || (c.getContainerID() != null && !c.getContainerID().isEmpty());

@@ -10,17 +10,17 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * What a maintenance needs of a StatefulSet.
+ * The facts about a StatefulSet that the operator caches.
  *
- * @param automatic it has the {@link AutomaticOptIn}
- * @param optIn     the value of that annotation on it, or else in its pod template
- * @param first     the ordinal of its first pod
- * @param passwords those of its present template
- * @param recreates its update stops all pods at once
- * @param deleted   it waits for the deletion of its pods
- * @param deletesClaims a scale-down deletes the claims of the pods that it removes
- * @param changesPods   its controller has yet to replace or remove pods for the present spec
- * @param placement     the value of the {@link PlacementAnnotation} on it, or else in its pod template
+ * @param automatic whether the StatefulSet itself has the {@link AutomaticOptIn} annotation with the value "true"
+ * @param optIn the value of that annotation on the StatefulSet, or else in its pod template
+ * @param first the ordinal of the first pod
+ * @param passwords the Secret keys from which the present pod template may take the Redis password
+ * @param recreates whether an update stops all pods at once (strategy Recreate)
+ * @param deleted whether the StatefulSet is being deleted
+ * @param deletesClaims whether a scale-down deletes the volume claims of the pods that it removes
+ * @param changesPods whether the controller still has to replace or remove pods to reach the present spec
+ * @param placement the value of the {@link PlacementAnnotation} on the StatefulSet, or else in its pod template
  */
 public record StatefulSetFacts(
         String uid,
@@ -63,7 +63,10 @@ public record StatefulSetFacts(
                                 .flatMap(template -> PlacementAnnotation.value(template.getMetadata()))));
     }
 
-    /** The controller deletes the first pod before its status shows the new spec ({@code performUpdate}). */
+    /**
+     * An outdated {@code observedGeneration} counts as a change under way, because the StatefulSet controller deletes
+     * the first pod before it updates the status ({@code performUpdate}).
+     */
     private static boolean changesPods(StatefulSet set) {
         Optional<StatefulSetStatus> status = Optional.ofNullable(set.getStatus());
         long generation = Objects.requireNonNullElse(set.getMetadata().getGeneration(), 0L);
@@ -79,12 +82,12 @@ public record StatefulSetFacts(
                 || status.map(StatefulSetStatus::getUpdatedReplicas).orElse(0) < toUpdate;
     }
 
-    /** Returns whether the annotation, on it or in its template, has this value. */
+    /** Returns whether the opt-in annotation, on the StatefulSet or else in its pod template, has this value. */
     public boolean says(boolean value) {
         return optIn.equals(Optional.of(String.valueOf(value)));
     }
 
-    /** Returns whether the StatefulSet wants a pod of this name. A scale-down removes the others. */
+    /** Returns whether the pod's ordinal is within the StatefulSet's replicas. A scale-down removes all other pods. */
     public boolean keeps(String pod) {
         return UpdatePlan.ordinal(pod)
                 .filter(ordinal -> ordinal >= first && ordinal - first < replicas)

@@ -15,9 +15,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Predicts whether a Kubernetes Node that does not exist yet could take a pod. Autoscalers add one only after the pod is pending. */
+/**
+ * Predicts whether a pod would fit on a worker that an autoscaler has yet to add. The operator has to predict this,
+ * because an autoscaler adds a worker only after the pod is pending.
+ */
 final class NewNodes {
-    /** No real Node has this name, because it is not a DNS name. */
+    /** The name of the imagined new worker. No real Node can have this name, because it is not a DNS name. */
     private static final String NAME = "new node";
 
     private static final String HOSTNAME = "kubernetes.io/hostname";
@@ -30,7 +33,10 @@ final class NewNodes {
 
     private NewNodes() {}
 
-    /** Returns whether a Node shows that Karpenter or cluster-autoscaler runs. The latter marks Nodes only while it scales down. */
+    /**
+     * Returns whether a label or a taint shows that Karpenter or cluster-autoscaler runs. cluster-autoscaler can be
+     * detected only while it scales down, because it marks no Node at other times.
+     */
     static boolean showAutoscaler(List<Node> nodes) {
         return nodes.stream()
                 .anyMatch(node -> labels(node).containsKey(KARPENTER_LABEL)
@@ -43,7 +49,10 @@ final class NewNodes {
                 .map(Taint::getKey);
     }
 
-    /** Returns whether the pod could run on a replacement of its present Node: one of the same pool and zone, without other pods. */
+    /**
+     * Returns whether the pod could run on a replacement of its present worker: an empty worker of the same pool and
+     * zone.
+     */
     static boolean replacementFits(Pod pod, List<Node> nodes, List<Pod> pods, Collection<PersistentVolume> volumes) {
         return nodes.stream()
                 .filter(node -> PodReader.machine(pod)
@@ -60,7 +69,10 @@ final class NewNodes {
         return Stream.concat(nodes.stream(), Stream.of(added)).toList();
     }
 
-    /** The replacement has no taints, because those that the pod does not tolerate were set after it was scheduled. */
+    /**
+     * The replacement gets no taints. A taint of the present worker either is tolerated by the pod, or was set after
+     * the pod was scheduled, and so would not be on a new worker.
+     */
     private static Node replacement(Node present) {
         Map<String, String> labels = new HashMap<>(labels(present));
         labels.replaceAll((key, value) ->
@@ -68,7 +80,10 @@ final class NewNodes {
         return node(labels);
     }
 
-    /** Only zones and regions count for a volume, because drivers of local disks identify a Node by labels of their own. */
+    /**
+     * Returns whether the volume could be attached to the new worker. Only the zone and region labels are matched.
+     * Drivers of local disks identify a worker by their own labels, which the imagined worker has only copied.
+     */
     private static boolean attaches(PersistentVolume volume, Node added) {
         Map<String, String> location = new HashMap<>(labels(added));
         location.keySet().removeIf(key -> !key.endsWith("zone") && !key.endsWith("region"));

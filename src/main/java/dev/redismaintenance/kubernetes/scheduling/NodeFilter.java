@@ -30,7 +30,9 @@ public final class NodeFilter {
     private final List<Node> nodes;
     private final List<Neighbour> neighbours;
     private final Collection<PersistentVolume> volumes;
-    /** Pods per topology domain, cached because they are the same for each of thousands of Nodes. */
+    /**
+     * The number of pods in each topology domain. It is cached, because it is the same for each of thousands of Nodes.
+     */
     private final Map<TopologySpreadConstraint, Map<String, Long>> domains = new HashMap<>();
 
     /** Another pod that runs or will run, with its Node. */
@@ -68,7 +70,10 @@ public final class NodeFilter {
                 .findFirst();
     }
 
-    /** Returns whether a cordoned Node takes the pod once it is back. While it reboots, it is not ready and has the taints for that. */
+    /**
+     * Returns whether the Node is cordoned, and would fit the pod after its maintenance. Readiness and taints are not
+     * checked, because a rebooting Node is not ready and has the taints that say so.
+     */
     boolean fitsAfterMaintenance(Node node) {
         return !passes(SchedulingObstacle.CORDONED, node)
                 && Stream.of(SchedulingObstacle.LABELS, SchedulingObstacle.VOLUME, SchedulingObstacle.ANTI_AFFINITY)
@@ -128,7 +133,10 @@ public final class NodeFilter {
                 .filter(term -> ofOwnNamespace(term, one) && Selectors.matches(term.getLabelSelector(), labels(other)));
     }
 
-    /** Returns whether the term covers the pod's namespace. A selector by labels does not count, because Namespaces are not read. */
+    /**
+     * Returns whether the term covers the pod's own namespace. A namespace selector that has requirements counts as not
+     * matching, because this check does not read the labels of Namespaces.
+     */
     private static boolean ofOwnNamespace(PodAffinityTerm term, Pod pod) {
         LabelSelector selector = term.getNamespaceSelector();
         boolean all =
@@ -164,7 +172,10 @@ public final class NodeFilter {
         return counts;
     }
 
-    /** Returns whether the Node counts for the spread. By default a cordoned Node does, so its low count can block other domains. */
+    /**
+     * Returns whether the Node counts for the spread constraint. By default a cordoned Node counts, so the few pods in
+     * its domain can keep the pod out of all other domains.
+     */
     private boolean countsForSpread(TopologySpreadConstraint constraint, Node node) {
         return labels(node).containsKey(constraint.getTopologyKey())
                 && ("Ignore".equals(constraint.getNodeAffinityPolicy()) || matchesNodeRules(node))

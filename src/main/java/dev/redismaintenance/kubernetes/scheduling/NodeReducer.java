@@ -14,7 +14,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Reduces a Kubernetes Node to what {@link Machine} and {@link NodeFilter} read. A whole one is 10 to 20 KB. */
+/**
+ * Strips a Kubernetes Node down to the fields that {@link Machine} and {@link NodeFilter} need. That saves memory in
+ * the cache, because a complete Node has 10 to 20 KB.
+ */
 public final class NodeReducer {
     private static final Set<String> ANNOTATIONS = Set.of(Machines.CORDONED_FOR, Machines.DECLINED);
 
@@ -25,7 +28,7 @@ public final class NodeReducer {
         Map<String, String> annotations =
                 new HashMap<>(Optional.ofNullable(meta.getAnnotations()).orElse(Map.of()));
         annotations.keySet().retainAll(ANNOTATIONS);
-        // most labels are the same on all Nodes of a pool
+        // Interning saves memory, because most labels are the same on all Nodes of a pool.
         Map<String, String> labels = Selectors.labels(node).entrySet().stream()
                 .collect(Collectors.toUnmodifiableMap(
                         label -> label.getKey().intern(),

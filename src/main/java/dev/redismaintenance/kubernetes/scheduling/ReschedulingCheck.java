@@ -46,7 +46,10 @@ public final class ReschedulingCheck {
                 new NodeFilter(pod, nodes.stream().map(n -> asInDrain(pod, n)).toList(), pods, volumes.values());
     }
 
-    /** The pod's own Node is cordoned when the pod leaves it. A spread constraint with nodeTaintsPolicy: Honor then leaves it out. */
+    /**
+     * Treats the pod's own worker as cordoned, as it will be when the pod is evicted. A spread constraint with
+     * {@code nodeTaintsPolicy: Honor} then does not count that worker.
+     */
     private static Node asInDrain(Pod pod, Node node) {
         return PodReader.machine(pod).equals(Optional.of(name(node)))
                 ? new NodeBuilder(node)
@@ -57,7 +60,10 @@ public final class ReschedulingCheck {
                 : node;
     }
 
-    /** Returns the verdict on the present Kubernetes Nodes, and what can be expected of new ones. */
+    /**
+     * Returns whether the pod fits on an existing worker, and also whether it would fit on a worker that an autoscaler
+     * adds.
+     */
     public ReschedulingVerdict verdictWithNewNodes() {
         ReschedulingVerdict present = verdict();
         boolean fits = !present.possible()
@@ -95,7 +101,10 @@ public final class ReschedulingCheck {
                 : new ReschedulingVerdict(Kind.POSSIBLE, "pod " + name(pod) + " can run on " + abbreviated(free));
     }
 
-    /** Returns the cordoned Kubernetes Nodes that an unscheduled pod waits for; none if another one can take the pod. */
+    /**
+     * Returns the cordoned workers on which an unscheduled pod could run once they are uncordoned. Returns an empty
+     * list if the pod is scheduled, or if some worker can take the pod now.
+     */
     public List<String> awaitedWorkers() {
         boolean waits = PodReader.machine(pod).isEmpty()
                 && others.stream().allMatch(n -> filter.obstacle(n).isPresent());
@@ -105,7 +114,7 @@ public final class ReschedulingCheck {
                 .toList();
     }
 
-    /** Returns whether this Kubernetes Node is the only one that reaches the volume. */
+    /** Returns whether the volume's node affinity allows this worker and no other worker. */
     public static boolean isOnlyOn(PersistentVolume volume, String machine, List<Node> nodes) {
         return nodes.stream()
                 .filter(n -> NodeFilter.reaches(volume, n))

@@ -1,6 +1,9 @@
 package dev.redismaintenance.kubernetes.scheduling;
 
-/** A rule that keeps a pod off a Kubernetes Node. Only the first in this order is reported, so CORDONED means that no other applies. */
+/**
+ * A scheduling rule that keeps a pod off a worker. Only the first rule that applies is reported, in the order of the
+ * constants. So CORDONED means that the cordon is the only obstacle.
+ */
 enum SchedulingObstacle {
     NOT_READY("not ready"),
     LABELS("excluded by the pod's nodeSelector or node affinity"),

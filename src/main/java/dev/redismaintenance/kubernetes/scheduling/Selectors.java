@@ -56,7 +56,7 @@ public final class Selectors {
             case "DoesNotExist" -> actual == null;
             case "Gt" -> isNumber(actual) && Long.parseLong(actual) > Long.parseLong(values.get(0));
             case "Lt" -> isNumber(actual) && Long.parseLong(actual) < Long.parseLong(values.get(0));
-            // an operator of a newer Kubernetes cannot be evaluated, so it excludes nothing
+            // A selector operator from a newer Kubernetes version cannot be evaluated here, so it counts as matching.
             default -> true;
         };
     }

@@ -18,7 +18,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Reads the pods of a namespace that can keep a pod off a Kubernetes Node, by anti-affinity in either direction or by spread. */
+/**
+ * Reads the pods of a namespace that can restrict where a given pod is scheduled. They do so through the given pod's
+ * anti-affinity or spread constraints, or through their own anti-affinity.
+ */
 public final class AffinityPods {
     private final KubernetesClient client;
     private final Optional<Informers> informers;
@@ -28,7 +31,10 @@ public final class AffinityPods {
         this.informers = informers;
     }
 
-    /** Returns those pods, with only the fields that {@link NodeFilter} reads. */
+    /**
+     * Returns the pods that can restrict where this pod is scheduled, with only the fields that {@link NodeFilter}
+     * reads.
+     */
     public List<Pod> of(Pod pod) throws KubernetesException {
         String namespace = pod.getMetadata().getNamespace();
         var pods = client.pods().inNamespace(namespace);

@@ -2,7 +2,7 @@ package dev.redismaintenance.kubernetes.watch;
 
 import dev.redismaintenance.kubernetes.KubernetesException;
 
-/** A request to the API server that a cache makes or keeps. */
+/** A read from the API server, which a cache sends when it has no valid result of its own. */
 @FunctionalInterface
 public interface ApiRequest<T> {
     T send() throws KubernetesException;

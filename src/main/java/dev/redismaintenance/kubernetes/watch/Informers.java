@@ -33,11 +33,13 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * The operator's informers: one for each kind, or for each kind and namespace if the operator serves only some. They note the changes
- * that matter, so that nothing is read again while nothing has changed.
+ * Runs the operator's informers and holds their caches. There is one informer for each kind, or for each kind and
+ * namespace if the operator serves only some namespaces. This class also tracks relevant changes in version numbers, so
+ * that the operator does not repeat a read while nothing has changed.
  *
- * <p>NodeMaintenances have the SDK's informer, which reports here. The others are fabric8's without the SDK around them: the SDK (5.3.2)
- * gives the informers of all namespaces one store, from which each then deletes the objects of the others.
+ * <p>NodeMaintenances are watched by the informer of the Java Operator SDK, which reports its changes to this class.
+ * All other kinds use plain fabric8 informers. The SDK (5.3.2) is unsuitable for them: it gives the informers of all
+ * namespaces one store, from which each informer then deletes the objects of the other namespaces.
  */
 public final class Informers {
     /** The number of lists that may run at the same time. */
@@ -48,7 +50,10 @@ public final class Informers {
     private final ScheduledExecutorService executor =
             Executors.newScheduledThreadPool(PARALLEL_LISTS, DaemonThreads.named("informer"));
     private final Map<Scope, RetryingInformer<?>> informers = new LinkedHashMap<>();
-    /** A change removes the version of its scope, and the next reader gets one that was never used before. */
+    /**
+     * The current version number of each scope. A change removes the number, and the next reader gets a number that was
+     * never used before.
+     */
     private final ExpiringMap<Scope, Long> versions = new ExpiringMap<>();
 
     private final List<String> namespaces;
@@ -93,12 +98,17 @@ public final class Informers {
         }
     }
 
-    /** @param namespace the empty string for the whole Kubernetes cluster, or {@link #about} a pod */
+    /**
+     * What an informer or a version number covers.
+     *
+     * @param namespace a namespace, the empty string for the whole Kubernetes cluster, or the key that {@link #about}
+     *     makes for one pod
+     */
     private record Scope(Kind kind, String namespace) {}
 
     /**
-     * @param namespaces that the operator serves; empty: all
-     * @param automatic  whether automatic maintenance is on, which needs StatefulSets and Kubernetes Nodes
+     * @param namespaces the namespaces that the operator serves; an empty list means all namespaces
+     * @param automatic whether automatic maintenance is on, which needs StatefulSets and Kubernetes Nodes
      */
     public Informers(KubernetesClient client, List<String> namespaces, boolean automatic) {
         this.namespaces = List.copyOf(namespaces);
@@ -115,12 +125,17 @@ public final class Informers {
         add(Kind.NODES, "", !automatic, client.nodes(), nodes);
     }
 
-    /** Adds the watch of Namespaces, so that their annotation counts. It has to precede {@link #start}. */
+    /**
+     * Also watches Namespaces, so that an opt-in annotation on a Namespace takes effect. Call this before
+     * {@link #start}.
+     */
     public void watchNamespaces(KubernetesClient client) {
         add(Kind.NAMESPACES, "", false, client.namespaces(), askingNamespaces);
     }
 
-    /** Adds the watch of ProtectedClusters, without which the operator works too. It has to precede {@link #start}. */
+    /**
+     * Also watches ProtectedClusters. The operator keeps working if this watch fails. Call this before {@link #start}.
+     */
     public void watchProtectedClusters(KubernetesClient client) {
         for (String namespace : namespaces.isEmpty() ? List.of("") : namespaces) {
             add(
@@ -158,10 +173,12 @@ public final class Informers {
     }
 
     /**
-     * Starts the informers. Those that take longer than {@code timeout}, or fail, continue in the background.
+     * Starts the informers. An informer that fails, or takes longer than {@code timeout}, keeps trying in the
+     * background.
      *
      * @param maintenanceInformers returns the states of the SDK's informers of NodeMaintenances
-     * @param gatedPodChanged      receives namespace and name of a new or changed pod that declares the readiness gate; it must not block
+     * @param gatedPodChanged receives namespace and name of a new or changed pod that declares the readiness gate; it
+     *     must not block
      */
     public void start(
             Supplier<List<InformerState>> maintenanceInformers,
@@ -180,7 +197,10 @@ public final class Informers {
         }
     }
 
-    /** Forgets the namespaces and the absent pods that nobody has asked for since the last call. That costs at most another read. */
+    /**
+     * Frees the entries for namespaces and for missing pods that nobody has asked about since the last call. If
+     * somebody needs such an entry again, the only cost is another read from the API server.
+     */
     void expire() {
         pods.expire();
         maintenanceCache.expire();
@@ -200,9 +220,10 @@ public final class Informers {
     }
 
     /**
-     * Notes a change that the SDK's informer has reported.
+     * Notes that the Java Operator SDK has reported a change of a NodeMaintenance.
      *
-     * @param pod the pod whose cluster the change concerns; the empty string for all clusters, and empty for none
+     * @param pod the name of the pod whose Redis cluster the change affects. The empty string means all clusters of the
+     *     namespace, and an empty Optional means no cluster
      */
     public void maintenanceChanged(String namespace, Optional<String> pod) {
         changed(Kind.MAINTENANCES, namespace);
@@ -215,12 +236,18 @@ public final class Informers {
                 .forEach(snapshot -> versions.keys().remove(about(change.namespace(), snapshot.pod())));
     }
 
-    /** Returns the scope of a pod, its NodeMaintenances and its snapshots. A snapshot has only the start of a long name. */
+    /**
+     * Returns the scope that covers a pod, its NodeMaintenances and its snapshots. A long pod name is shortened,
+     * because the label of a snapshot holds only the start of the name.
+     */
     private static Scope about(String namespace, String pod) {
         return new Scope(Kind.PODS, namespace + "/" + SnapshotMap.podLabel(pod));
     }
 
-    /** Returns numbers that stay the same while nothing changes about these pods, or about all pods of the namespace. */
+    /**
+     * Returns version numbers that stay the same until one of these pods, its NodeMaintenances or its snapshots change,
+     * or until a change affects all clusters of the namespace.
+     */
     List<Long> versions(String namespace, Set<String> pods) {
         return Stream.concat(Stream.of(""), pods.stream().sorted())
                 .map(pod -> versions.use(about(namespace, pod), lastVersion::incrementAndGet))
@@ -246,7 +273,10 @@ public final class Informers {
         now.filter(pod -> pod.inService().declared()).ifPresent(pod -> gatedPods.accept(namespace, pod.name()));
     }
 
-    /** Kubernetes Nodes come, go and report their state all the time; a running maintenance depends only on their cordons. */
+    /**
+     * Counts only a changed cordon as a change. Workers are added, removed and updated all the time, but a running
+     * maintenance depends only on their cordons.
+     */
     private void nodeChanged(ReducedCache.Change<Node> change) {
         if (change.before().filter(NodeReader::cordoned).isPresent()
                 != change.after().filter(NodeReader::cordoned).isPresent()) {
@@ -258,7 +288,10 @@ public final class Informers {
         versions.keys().remove(new Scope(kind, namespace));
     }
 
-    /** Returns a number that stays the same while nothing that matters changes, or empty while changes would not be noticed. */
+    /**
+     * Returns a version number that stays the same until an object of this kind changes in a relevant way. Returns
+     * empty while the kind is not watched, because changes would then be missed.
+     */
     Optional<Long> version(Kind kind, String namespace) {
         Scope scope = new Scope(kind, kind == Kind.NODES ? "" : namespace);
         return watching(kind, namespace)
@@ -282,7 +315,7 @@ public final class Informers {
                 .map(RetryingInformer::state);
     }
 
-    /** Returns the namespaces that the operator serves; none stands for all. */
+    /** Returns the namespaces that the operator serves. An empty list means all namespaces. */
     public List<String> namespaces() {
         return namespaces;
     }

@@ -9,7 +9,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Kubernetes Nodes from their informer, and from the API server while they are not watched. */
+/**
+ * Reads the cordons and zones of all workers. Zones come from the informer, or from the API server while the informer
+ * does not work.
+ */
 public final class ListedNodes implements SharedNodes.Reader {
     private final NodeReader reader;
     private final Optional<Informers> informers;
@@ -21,7 +24,10 @@ public final class ListedNodes implements SharedNodes.Reader {
         this.reads = reads;
     }
 
-    /** Cordons are not taken from the informer: a Node that was cordoned just before a maintenance must be seen as cordoned. */
+    /**
+     * Reads the cordons from the API server, because the informer may not yet show a cordon that was set just before a
+     * maintenance.
+     */
     @Override
     public Set<String> cordoned() throws KubernetesException {
         return reads.of(Informers.Kind.NODES, "cordoned", "", reader::cordoned);

@@ -12,17 +12,28 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * The NodeMaintenances as the SDK's informer reports them, together with the answers to this process's own writes. Of two copies, the one
- * with the higher resourceVersion stays, as in the mutation cache of client-go. So a pass never misses what the one before has written.
+ * Caches the NodeMaintenances that the informer reports, and those that the API server returns for this process's own
+ * writes. Of two copies of a resource, the cache keeps the copy with the higher resourceVersion, like the mutation
+ * cache of client-go. So a reconciliation always sees what the previous reconciliation has written.
  */
 public final class MaintenanceCache {
     private final Map<String, Map<String, NodeMaintenance>> namespaces = new HashMap<>();
-    /** The informer calls its handlers later than it says that it has listed, so a namespace is listed once before the cache answers. */
+    /**
+     * Holds {@code true} for a namespace whose cache is complete, or the token of a list that is under way. Each
+     * namespace is listed once before the cache answers, because the informer reports that it has synced before it has
+     * called its handlers.
+     */
     private final Map<String, Object> complete = new HashMap<>();
-    /** The answer to a write may arrive after the informer has reported the deletion. */
+    /**
+     * The UIDs of recently deleted resources. The response to a write may arrive after the informer has reported the
+     * deletion, and must not put the resource back into the cache.
+     */
     private final ExpiringMap<String, Boolean> deletedUids = new ExpiringMap<>();
 
-    /** Returns the resources by name. It lists them if the cache is not known to be complete. */
+    /**
+     * Returns the namespace's NodeMaintenances, sorted by name. Sends {@code list} first, unless the cache is known to
+     * be complete.
+     */
     public List<NodeMaintenance> in(String namespace, ApiRequest<List<NodeMaintenance>> list)
             throws KubernetesException {
         Object attempt = new Object();
@@ -39,7 +50,8 @@ public final class MaintenanceCache {
         synchronized (this) {
             before.stream().filter(m -> !uids.contains(uid(m))).forEach(this::remove);
             listed.forEach(this::put);
-            // a list that began before the last call of outdate may lack what that call was about
+            // If outdate() was called during the list, the list may lack that change. The token is then gone, and the
+            // namespace stays incomplete.
             complete.replace(namespace, attempt, true);
             return cached(namespace);
         }
@@ -55,7 +67,7 @@ public final class MaintenanceCache {
                 .isPresent();
     }
 
-    /** Has the next reader list the namespace. */
+    /** Marks the namespace's cache as incomplete, so that the next read lists the resources from the API server. */
     public synchronized void outdate(String namespace) {
         complete.remove(namespace);
     }

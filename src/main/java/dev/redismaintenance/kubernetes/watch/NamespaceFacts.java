@@ -5,9 +5,9 @@ import dev.redismaintenance.kubernetes.pod.PlacementAnnotation;
 import io.fabric8.kubernetes.api.model.Namespace;
 import java.util.Optional;
 
-/** What the annotations of a namespace say about all its clusters. */
+/** The opt-in and placement annotations of a Namespace, which apply to all Redis clusters in it. */
 record NamespaceFacts(Optional<Boolean> automatic, Optional<String> placement) {
-    /** Returns empty for a namespace that says nothing. */
+    /** Returns empty if the Namespace has neither a valid opt-in annotation nor a placement annotation. */
     static Optional<NamespaceFacts> of(Namespace namespace) {
         return Optional.of(new NamespaceFacts(
                         AutomaticOptIn.choice(namespace.getMetadata()),

@@ -18,10 +18,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Tells from the caches which pods have opted in to automatic maintenance: by their own annotation, or by that of their StatefulSet or
- * namespace. A StatefulSet that is deleted without its pods passes its opt-in on to them, and to the next StatefulSet of its name. The
- * ProtectedCluster remembers the UID that had the annotation, so that survives a restart and needs no change of the user's objects. By
- * the same record, a StatefulSet that loses the annotation keeps the opt-in while it still changes its pods.
+ * Tells from the caches which pods have opted in to automatic maintenance. A pod opts in by its own annotation, or by
+ * the annotation of its StatefulSet or its namespace.
+ *
+ * <p>An opt-in outlasts the annotation in two cases. If a StatefulSet is deleted without its pods, those pods and the
+ * next StatefulSet of the same name inherit the opt-in. If a StatefulSet loses the annotation, it keeps the opt-in
+ * while it is still replacing or removing pods.
+ *
+ * <p>For both cases, the ProtectedCluster records the UID of the StatefulSet that had the annotation. That record
+ * survives a restart of the operator, and needs no change to the user's objects.
  */
 public final class OptIns {
     private final PodCache pods;
@@ -48,13 +53,16 @@ public final class OptIns {
     public boolean byWorkload(String namespace, PodFacts pod) {
         boolean orphan = pod.reach().controller().isEmpty();
         return pod.reach().automatic()
-                || pod.reach().statefulSet().filter(set -> asks(namespace, set)).isPresent()
+                || pod.reach().statefulSet().filter(set -> hasOptedIn(namespace, set)).isPresent()
                 || (orphan
                         && record(namespace, OptedInWorkload.nameOf(pod)).isPresent()
-                        && asks(namespace, OptedInWorkload.nameOf(pod)));
+                        && hasOptedIn(namespace, OptedInWorkload.nameOf(pod)));
     }
 
-    /** The annotation of a namespace counts only for pods that look like servers. Its applications must not be held. */
+    /**
+     * Returns whether the pod has opted in through its namespace. That applies only to pods that look like Redis
+     * servers, because the webhook must not hold the application pods of the namespace.
+     */
     public boolean byNamespace(String namespace, PodFacts pod) {
         return namespaces.get("", namespace).flatMap(NamespaceFacts::automatic).orElse(false)
                 && pods.looksLikeServer(namespace, pod);
@@ -72,13 +80,17 @@ public final class OptIns {
                 .findFirst();
     }
 
-    private boolean asks(String namespace, String set) {
+    private boolean hasOptedIn(String namespace, String set) {
         return sets.get(namespace, set).filter(StatefulSetFacts::automatic).isPresent()
                 || inherits(namespace, set)
                 || finishesUpdate(namespace, set);
     }
 
-    /** A deployment that replaces the StatefulSet drops the annotation and changes the template in one write. */
+    /**
+     * Returns whether the StatefulSet had the annotation and is still replacing or removing pods. A deployment tool
+     * that overwrites the StatefulSet can drop the annotation and change the pod template in one write. The rolling
+     * update that follows must still be protected.
+     */
     private boolean finishesUpdate(String namespace, String set) {
         return sets.get(namespace, set)
                 .filter(facts -> facts.changesPods() && !facts.says(false))
@@ -99,7 +111,10 @@ public final class OptIns {
                 .findFirst();
     }
 
-    /** Returns the record of an earlier StatefulSet of this name, unless the present one has an opinion of its own. */
+    /**
+     * Returns what the ProtectedCluster has recorded about an earlier StatefulSet of this name that had opted in.
+     * Returns empty if the present StatefulSet sets the annotation itself, to "true" or to "false".
+     */
     private Optional<ProtectedClusterStatus.Workload> inheritance(String namespace, String set) {
         Optional<StatefulSetFacts> present = sets.get(namespace, set);
         if (present.filter(facts -> facts.says(true) || facts.says(false)).isPresent()) {
@@ -109,7 +124,10 @@ public final class OptIns {
                 .filter(earlier -> !present.map(StatefulSetFacts::uid).equals(Optional.of(earlier.annotatedUid())));
     }
 
-    /** Returns whether a StatefulSet of this name has the opt-in of an earlier one, or would have it. */
+    /**
+     * Returns whether a StatefulSet of this name inherits the opt-in of a deleted StatefulSet. The inheriting
+     * StatefulSet need not exist yet.
+     */
     public boolean inherits(String namespace, String set) {
         return inheritance(namespace, set).isPresent();
     }
@@ -118,21 +136,24 @@ public final class OptIns {
     public Map<String, Set<String>> askingSets() {
         Map<String, Set<String>> asking = new HashMap<>(sets.names(StatefulSetFacts::automatic));
         for (String namespace : reportedNamespaces()) {
-            heirs(namespace)
+            setsWithInheritedOptIn(namespace)
                     .forEach(set -> asking.computeIfAbsent(namespace, none -> new HashSet<>())
                             .add(set));
         }
         return asking;
     }
 
-    private List<String> heirs(String namespace) {
+    private List<String> setsWithInheritedOptIn(String namespace) {
         return records(namespace)
                 .map(ProtectedClusterStatus.Workload::name)
                 .filter(set -> inherits(namespace, set) || finishesUpdate(namespace, set))
                 .toList();
     }
 
-    /** Returns the names of the pods that have opted in without the help of their present StatefulSet, by namespace. */
+    /**
+     * Returns the names of the pods that have opted in by their own annotation, by their namespace, or as orphans of a
+     * StatefulSet that had opted in. The result is grouped by namespace.
+     */
     public Map<String, Set<String>> askingPods() {
         Map<String, Set<String>> asking =
                 new HashMap<>(pods.names(pod -> pod.reach().automatic()));
@@ -172,13 +193,16 @@ public final class OptIns {
         sets.in(namespace).entrySet().stream()
                 .filter(set -> set.getValue().automatic())
                 .forEach(set -> byName.putIfAbsent(set.getKey(), List.of()));
-        heirs(namespace).forEach(set -> byName.putIfAbsent(set, List.of()));
+        setsWithInheritedOptIn(namespace).forEach(set -> byName.putIfAbsent(set, List.of()));
         return byName.entrySet().stream()
                 .flatMap(workload -> workload(namespace, workload.getKey(), workload.getValue()).stream())
                 .toList();
     }
 
-    /** Returns the reported workloads that still run, and whose opt-in has ended although no annotation says false. */
+    /**
+     * Returns the workloads that a ProtectedCluster lists and that still run, but have lost their opt-in. A workload
+     * that has opted out explicitly, with the value "false", is not returned.
+     */
     public List<OptedInWorkload> formerWorkloads(String namespace) {
         if (!namespaces.get("", namespace).flatMap(NamespaceFacts::automatic).orElse(true)) {
             return List.of();
@@ -200,7 +224,10 @@ public final class OptIns {
                 .toList();
     }
 
-    /** Returns the clusters whose repair has something to do or to forget. At rest there are none, and this reads no pod. */
+    /**
+     * Returns a request for each cluster whose placement repair has steps to take, or stored progress to clear. Usually
+     * there is no such cluster, and this method then reads no pods.
+     */
     public List<RepairRequest> repairRequests(String namespace) {
         List<StoredReport> due =
                 reports(namespace).stream().filter(StoredReport::needsPass).toList();
@@ -210,7 +237,10 @@ public final class OptIns {
                 .toList();
     }
 
-    /** A StatefulSet speaks for its pods, whose annotations change only with their next update. */
+    /**
+     * Returns the workload's placement annotation, or else that of the namespace. If the StatefulSet exists, the
+     * annotations of its pods are ignored, because they change only with the next update of the pods.
+     */
     private Optional<String> placement(String namespace, String name, List<PodFacts> own) {
         return sets.get(namespace, name)
                 .map(StatefulSetFacts::placement)
@@ -229,7 +259,8 @@ public final class OptIns {
                     .map(StatefulSetFacts::uid);
             return Optional.of(new OptedInWorkload(name, uid, false, connection, own, placement(namespace, name, own)));
         }
-        // a StatefulSet whose pods go with it leaves nothing to adopt; an heir may later be without pods for a while
+        // An inherited opt-in ends if the old StatefulSet's pods are deleted with it. But once a new StatefulSet is
+        // recorded as having inherited the opt-in, it keeps the opt-in even while it has no pods.
         boolean adopted = set.isPresent() && Boolean.TRUE.equals(earlier.get().inherited());
         return Optional.of(new OptedInWorkload(
                         name,

@@ -22,25 +22,32 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The pods that can affect a maintenance, as the informers report them. These are the pods that {@link ServerPods} recognises, and those
- * that are followed because a maintenance has asked for them by name or by controller. Other pods are not kept, and their changes do not
- * count.
+ * Caches the pods that can affect a maintenance, as the informers report them. A pod is "recognised" if
+ * {@link ServerPods} finds a sign of Redis or of this operator on it. A pod is "followed" if a maintenance has asked
+ * for it by name or by controller. The cache also keeps pods whose anti-affinity can restrict other pods. Only a change
+ * of a recognised or followed pod is reported to the listener.
  */
 public final class PodCache {
     private final ReducedCache<Pod, Entry> cache = new ReducedCache<>(Pod::new, this::keep, this::changed);
     private final Listener listener;
     private final List<PodHistory> histories = new CopyOnWriteArrayList<>();
 
-    /** The pods of which the API server has a newer state. Each write puts a new value, so that an older read does not remove it. */
+    /**
+     * The pods whose cached state is older than their state in the API server. Each write of a pod stores a new
+     * {@link Lag}, so that a read which began before the write cannot remove the entry.
+     */
     private final Map<PodName, Lag> lagging = new ConcurrentHashMap<>();
 
-    /** The resourceVersion of each kept server. It is not in the entry, because a new version alone is no change. */
+    /**
+     * The resourceVersion of each recognised or followed pod. It is not part of {@link Entry}, because a new version
+     * alone must not count as a change of the pod.
+     */
     private final Map<PodName, String> versions = new ConcurrentHashMap<>();
 
     private final ExpiringMap<PodName, Boolean> followedNames = new ExpiringMap<>();
     private final ExpiringMap<Owner, AtomicBoolean> followedControllers = new ExpiringMap<>();
 
-    /** @param server the pod is recognised or followed; otherwise it is kept only because it avoids others */
+    /** @param server whether the pod is recognised or followed. If not, the pod is cached only for its anti-affinity */
     record Entry(
             PodFacts facts,
             boolean recognised,
@@ -58,7 +65,7 @@ public final class PodCache {
         }
     }
 
-    /** @param version the one that the cache has to reach, if it is known */
+    /** @param version the resourceVersion that the cache has to reach; empty if that version is unknown */
     private record Lag(Optional<String> version, Object identity) {
 
         Lag and(Lag next) {
@@ -70,7 +77,7 @@ public final class PodCache {
 
     private record Owner(String namespace, Reach.Controller controller) {}
 
-    /** Learns of each pod that has changed. */
+    /** Is called when a recognised or followed pod has changed. */
     interface Listener {
         /** @param now empty if the pod is gone */
         void changed(String namespace, String name, Optional<PodFacts> now);
@@ -113,7 +120,10 @@ public final class PodCache {
         return cache.get(namespace, name).filter(Entry::server).map(Entry::facts);
     }
 
-    /** Returns whether the pod has the command or the port of a server. Of one that is gone, only the command is still known. */
+    /**
+     * Returns whether the pod has the command or the port of a Redis server. For a pod that is no longer cached, only
+     * the command is still known.
+     */
     boolean looksLikeServer(String namespace, PodFacts pod) {
         return cache.get(namespace, pod.name())
                 .map(Entry::looksLikeServer)
@@ -135,23 +145,25 @@ public final class PodCache {
         return cache.names(Entry::atRisk);
     }
 
-    /** Keeps the pod of this name from its next change on, until it is deleted. */
+    /** Follows the pod of this name: the cache keeps the pod from its next change until its deletion. */
     void follow(String namespace, String pod) {
         followedNames.use(new PodName(namespace, pod), () -> true);
     }
 
     /**
-     * Keeps the pods of this controller, and of those like it, from their next change on.
+     * Follows the pods of this controller, and of similar controllers that may run other shards of the same cluster.
+     * The cache keeps each such pod from its next change on.
      *
-     * @return a flag that the caller sets once the cache also has the controller's existing pods
+     * @return a flag that the caller sets once it has also added the controller's existing pods to the cache
      */
     AtomicBoolean follow(String namespace, Reach.Controller controller) {
         return followedControllers.use(new Owner(namespace, controller), AtomicBoolean::new);
     }
 
     /**
-     * Stops following the names and controllers that have no pod, unless they were asked for since the last call. This counts as a
-     * change, so a maintenance that still waits for such a pod reads again, and thereby follows it again.
+     * Stops following each name and controller that has no pod and that nobody has asked for since the last call. The
+     * listener is told of this as a change. A maintenance that still waits for such a pod therefore reads the pod
+     * again, which follows it again.
      */
     void expire() {
         followedNames
@@ -168,15 +180,20 @@ public final class PodCache {
     }
 
     /**
-     * Notes that this process has changed the pod, so that the next decision does not miss that.
+     * Notes that this process has written the pod, so that the next decision does not use the older cached state.
      *
-     * @param version the resourceVersion in the answer to the write. Without it, only a read shows that the cache has caught up
+     * @param version the resourceVersion in the response to the write. If it is empty, only a direct read of the pod
+     *     can show that the cache has caught up
      */
     public void written(String namespace, String name, Optional<String> version) {
         lagging.merge(new PodName(namespace, name), new Lag(version, new Object()), Lag::and);
     }
 
-    /** Returns the pods that the cache lags behind. A caller asks this before it reads the cache. */
+    /**
+     * Returns the names of the pods whose cached state is known to be outdated. Call this before reading the cache. In
+     * the reverse order, a pod could catch up between the two calls, and the caller would take the outdated state for
+     * current.
+     */
     Set<String> lagging(String namespace) {
         lagging.forEach((pod, lag) -> {
             String cached = versions.getOrDefault(pod, "");
@@ -192,7 +209,7 @@ public final class PodCache {
                 .collect(Collectors.toSet());
     }
 
-    /** Reads a pod directly, and learns from the result whether the cache lags behind it. */
+    /** Reads a pod from the API server, and records whether the cached state of the pod differs from the result. */
     Optional<PodFacts> read(String namespace, String name, Supplier<Optional<Pod>> request) {
         PodName key = new PodName(namespace, name);
         Optional<Lag> before = Optional.ofNullable(lagging.get(key));
@@ -208,12 +225,15 @@ public final class PodCache {
         return facts;
     }
 
-    /** Adds a followed pod that was read directly. A deletion ends the following, so a pod that is gone does not come back. */
+    /**
+     * Adds a pod that was read from the API server, if the pod is still followed. The deletion of a pod ends the
+     * following, so a late response cannot put a deleted pod back into the cache.
+     */
     void offer(Pod pod) {
         cache.offer(pod, () -> followedNames.keys().contains(PodName.of(pod)));
     }
 
-    /** Returns whether the pod would be kept as a server. */
+    /** Returns whether the pod is recognised or followed. */
     boolean matters(Pod pod) {
         return ServerPods.recognised(pod) || followed(pod);
     }

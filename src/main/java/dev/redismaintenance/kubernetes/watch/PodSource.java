@@ -34,18 +34,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers a {@link PodQuery} from the {@link PodCache}, so that the number of requests does not grow with the cluster. A pod is read from
- * the API server if the query wants it fresh, if the cache lacks it, or if the cache is known to lag behind it. Pods are read by name,
- * because a label selector could miss a member and makes the API server scan the namespace. While pods are not watched, or may not be
- * read by name, the namespace is listed instead.
+ * Answers a {@link PodQuery} from the {@link PodCache}, so that the number of requests does not grow with the cluster.
+ * A pod is read from the API server if the query demands that, if the cache lacks the pod, or if the cached pod is
+ * known to be outdated. Pods are read by name, because a label selector could miss a member and makes the API server
+ * scan the namespace. While pods are not watched, or may not be read by name, the namespace is listed instead.
  */
 public final class PodSource {
     private static final Logger LOG = LoggerFactory.getLogger(PodSource.class);
-    /** Names and addresses are checked, because servers can announce them and they become part of a URL. */
+    /** Pod names and addresses are validated, because they can come from a Redis server and become part of a URL. */
     private static final Pattern NAME = Pattern.compile("[a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?");
 
     private static final Pattern IP = Pattern.compile("[0-9.]{7,15}|[0-9a-fA-F]*:[0-9a-fA-F:.]+");
-    /** A list is kept only this long, because the informers report no changes of its pods that are not followed. */
+    /**
+     * The result of a list is reused only this long, because it can contain pods whose changes the {@link PodCache}
+     * does not report.
+     */
     private static final Duration LIST_KEPT = Duration.ofMinutes(1);
 
     private static final int PARALLEL_GETS = 8;
@@ -119,8 +122,8 @@ public final class PodSource {
     }
 
     /**
-     * Follows the pods of these controllers. Those that are not recognised and have not changed since are unknown to the cache, so the
-     * namespace is listed once for such a controller.
+     * Makes the cache keep the pods of these controllers. The cache learns of a pod that does not look like a Redis
+     * server only when that pod changes. So the namespace is listed once for a controller that has no recognised pod.
      */
     private void followControllers(String namespace, Set<Reach.Controller> controllers, PodCache cache)
             throws KubernetesException {
@@ -137,13 +140,14 @@ public final class PodSource {
         if (!recognised.containsAll(added.keySet())) {
             List<PodFacts> unknown = list(namespace, pod -> cache.matters(pod) && !ServerPods.recognised(pod));
             unknown.forEach(pod -> cache.follow(namespace, pod.name()));
-            // a get, unlike a long list, cannot bring back a pod whose deletion the informer has reported meanwhile
+            // The pods are read again by name, because the result of a slow list could contain a pod whose deletion the
+            // informer has reported meanwhile.
             getAll(namespace, unknown.stream().map(PodFacts::name).toList(), cache);
         }
         added.values().forEach(complete -> complete.set(true));
     }
 
-    /** Lists one namespace at a time, since each list holds a page in memory. */
+    /** This method is synchronized to limit the memory use, because each running list holds one page of pods. */
     private synchronized List<PodFacts> list(String namespace, Predicate<Pod> which) throws KubernetesException {
         var pods = client.pods().inNamespace(namespace);
         return PagedList.list("pods", pods, pod -> PodReader.readIfComplete(pod).filter(facts -> which.test(pod)));
@@ -154,7 +158,7 @@ public final class PodSource {
         var pods = client.pods().inNamespace(namespace).withField(field, value);
         ApiRequest<List<PodFacts>> reader = () -> PagedList.list("pods", pods, PodReader::readIfComplete);
         List<PodFacts> listed = reads.of(Informers.Kind.PODS, field + "=" + value, namespace, LIST_KEPT, reader);
-        // an API server that does not know the selector returns all pods
+        // The result is filtered again, because an API server that ignores the field selector returns all pods.
         return listed.stream().filter(query::matches).toList();
     }
 
@@ -166,7 +170,7 @@ public final class PodSource {
         List<String> valid = names.stream().filter(NAME.asMatchPredicate()).toList();
         List<String> unread =
                 valid.stream().filter(name -> !known.containsKey(name)).toList();
-        // followed before it is read, so that no change in between is missed
+        // Each pod is followed before it is read, so that the cache misses no change that happens after the read.
         unread.forEach(name -> cache.follow(namespace, name));
         known.putAll(getAll(namespace, unread, cache));
         return valid.stream().collect(Collectors.toMap(name -> name, known::get));

@@ -12,9 +12,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Keeps what was read from the API server for as long as the {@link Informers} report no change of its kind. */
+/**
+ * Caches the result of a read from the API server until the {@link Informers} report a change of that kind of object.
+ */
 public final class RecentReads {
-    /** A read that nobody repeats within this time is dropped. */
+    /** A cached result that nobody has used for this time is dropped. */
     private static final Duration UNUSED = Duration.ofMinutes(2);
 
     private static final Duration ANY_AGE = Duration.ofDays(365);
@@ -22,7 +24,10 @@ public final class RecentReads {
     private final Optional<Informers> informers;
     private final Map<Key, CachedRead> reads = new ConcurrentHashMap<>();
 
-    /** The reads that are under way. One that began before a {@link #forget} may lack another thread's write, and is not kept. */
+    /**
+     * The reads that are under way. {@link #forget} removes a read from this map, so that its result is not cached: the
+     * result may lack the write of another thread.
+     */
     private final Map<Key, Object> running = new HashMap<>();
 
     /** @param what distinguishes reads of the same kind */
@@ -30,7 +35,7 @@ public final class RecentReads {
 
     private record CachedRead(long version, Object items, long read, AtomicLong used) {}
 
-    /** @param informers empty: nothing is kept */
+    /** @param informers if empty, no result is cached */
     public RecentReads(Optional<Informers> informers) {
         this.informers = informers;
     }
@@ -43,7 +48,7 @@ public final class RecentReads {
     @SuppressWarnings("unchecked") // each key has one reader, and so one type
     public <T> T of(Informers.Kind kind, String what, String namespace, Duration maxAge, ApiRequest<T> reader)
             throws KubernetesException {
-        // the version is taken first, so that a change during the read is noticed
+        // The version is taken before the read, so that a change during the read invalidates the cached result.
         Optional<Long> version = informers.flatMap(all -> all.version(kind, namespace));
         if (version.isEmpty()) {
             return reader.send();
@@ -78,7 +83,11 @@ public final class RecentReads {
         }
     }
 
-    /** Returns the version of all kinds together, or empty while one is unknown. Kubernetes Nodes are optional. */
+    /**
+     * Returns a value that stays the same until a pod, a NodeMaintenance or a snapshot of the namespace changes, or a
+     * worker's cordon. Returns empty while one of the first three kinds is not watched. The watch of workers is
+     * optional.
+     */
     public Optional<Object> version(String namespace) {
         List<Optional<Long>> needed = Stream.of(
                         Informers.Kind.PODS, Informers.Kind.MAINTENANCES, Informers.Kind.SNAPSHOTS)
@@ -89,14 +98,19 @@ public final class RecentReads {
                 : Optional.empty();
     }
 
-    /** Returns the same for what concerns these pods, so that a change in one cluster does not count for another. */
+    /**
+     * Like {@link #version(String)}, but covers only these pods with their NodeMaintenances and snapshots. So a change
+     * in one Redis cluster does not count as a change of another cluster in the namespace.
+     */
     public Optional<Object> version(String namespace, Set<String> pods) {
         return version(namespace)
                 .flatMap(known -> informers)
                 .map(all -> List.of(all.versions(namespace, pods), all.version(Informers.Kind.NODES, namespace)));
     }
 
-    /** Drops the reads of these kinds, of the namespace and of the workers. */
+    /**
+     * Drops the cached results of these kinds, both for this namespace and for cluster-scoped objects such as workers.
+     */
     public void forget(String namespace, Set<Informers.Kind> kinds) {
         Predicate<Key> concerned = key -> kinds.contains(key.kind())
                 && (key.namespace().equals(namespace) || key.namespace().isEmpty());
@@ -106,7 +120,7 @@ public final class RecentReads {
         }
     }
 
-    /** Returns whether reads are kept at all. */
+    /** Returns whether this instance caches any results. Without informers, it does not. */
     public boolean keeps() {
         return informers.isPresent();
     }

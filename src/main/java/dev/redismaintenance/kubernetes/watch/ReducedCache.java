@@ -18,9 +18,10 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * What the informers of one kind keep: a reduced value of each object that matters, and nothing of the others.
+ * The store of the informers of one kind. To save memory, it keeps only a small value for each relevant object, and
+ * nothing for the other objects.
  *
- * @param <V> the reduced value; an update that leaves it equal is no change
+ * @param <V> the value that is kept for an object. An update that results in an equal value is not reported as a change
  */
 final class ReducedCache<T extends HasMetadata, V> {
     private final Supplier<T> blank;
@@ -29,7 +30,7 @@ final class ReducedCache<T extends HasMetadata, V> {
     /** Values by namespace and name. The namespace of a Kubernetes Node is the empty string. */
     private final Map<String, Map<String, V>> values = new HashMap<>();
 
-    /** Both values are empty for the deletion of an object of which nothing was kept. */
+    /** A change of one object. Both values are empty if an object is deleted for which the cache held no value. */
     record Change<V>(String namespace, String name, Optional<V> before, Optional<V> after) {}
 
     /**
@@ -66,9 +67,10 @@ final class ReducedCache<T extends HasMetadata, V> {
     }
 
     /**
-     * Adds an object that was read directly, unless an informer has reported it.
+     * Adds an object that was read from the API server, unless the cache already has a value for it.
      *
-     * @param wanted is asked while the cache is locked, so that no deletion comes in between
+     * @param wanted says whether to add the object. It is called while the cache is locked, so that no deletion can
+     *     come between this check and the addition
      */
     synchronized void offer(T object, BooleanSupplier wanted) {
         if (get(namespace(object), object.getMetadata().getName()).isEmpty() && wanted.getAsBoolean()) {
@@ -103,11 +105,12 @@ final class ReducedCache<T extends HasMetadata, V> {
     }
 
     /**
-     * Returns the store for one informer. After a list, an informer deletes whatever its store holds and the list did not, so the store
-     * shows only the informer's own namespace.
+     * Returns the store for one informer. The store shows only the informer's own namespace, because after each list an
+     * informer deletes all objects of its store that the list did not contain.
      *
      * @param namespace empty for an informer of all namespaces
-     * @param current   is asked before each write: an informer that was stopped still finishes its list, which must change nothing
+     * @param current says whether the informer is still in use, and is called before each write. A stopped informer
+     *     still finishes its list, and that list must not change the cache
      */
     ItemStore<T> store(Optional<String> namespace, BooleanSupplier current) {
         return new Store(namespace, current);
@@ -127,7 +130,10 @@ final class ReducedCache<T extends HasMetadata, V> {
             return namespace(object) + "/" + object.getMetadata().getName();
         }
 
-        /** Returning the object as its own predecessor keeps the informer from queueing a notification, which would hold it whole. */
+        /**
+         * Returns the new object as if it were the previous object. The informer then sees no change and queues no
+         * notification, which would keep the complete object in memory.
+         */
         @Override
         public T put(String key, T object) {
             if (current.getAsBoolean()) {

@@ -20,30 +20,41 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/** One informer that lists in pages, and that is replaced by a new one whenever it fails, before or after its first list. */
+/**
+ * Runs one fabric8 informer, and replaces it with a new informer whenever it fails, before or after its first list. The
+ * informer lists in pages.
+ */
 final class RetryingInformer<T extends HasMetadata> {
     private static final Logger LOG = LoggerFactory.getLogger(RetryingInformer.class);
 
     /**
-     * @param firstPause   the pause after the first failure; each further one doubles it
-     * @param checkEvery   how often the watch is checked
-     * @param reconnection the client opens each watch again every few minutes, and continues where it was. A gap this short is no outage
-     * @param giveUp       the client retries a watch for ever, also after its permission was withdrawn. Only a new list shows the cause
+     * @param firstPause the pause after the first failure. Each further failure doubles the pause
+     * @param checkEvery how often the watch is checked
+     * @param reconnection how long the watch may be disconnected before its state shows that. The client reopens each
+     *     watch every few minutes and continues where it was, which is no outage
+     * @param giveUp how long the watch may be disconnected before the informer is replaced. The client would retry a
+     *     watch for ever, even after the permission was withdrawn, and only a new list reveals the cause
      */
     record Timing(Duration firstPause, Duration checkEvery, Duration reconnection, Duration giveUp) {
         static final Timing DEFAULT = new Timing(
                 Duration.ofSeconds(1), Duration.ofSeconds(5), Duration.ofSeconds(10), Duration.ofSeconds(45));
     }
 
-    /** The kinds of failure, each with its longest pause as a multiple of the first. */
+    /** The kinds of failure. The number is the longest pause between attempts, as a multiple of the first pause. */
     private enum Failure {
-        /** The list of one object has failed. It costs little, and the cache should be back soon after the API server. */
+        /**
+         * The trial list with a limit of one object has failed. It is retried often, because it is cheap and the cache
+         * should recover soon after the API server does.
+         */
         UNREACHABLE(4, InformerState.Phase.CONNECTING),
-        /** The whole list or the watch has failed. Frequent lists would add to the load that may be the cause. */
+        /** The full list or the watch has failed. It is retried less often, because overload may be the cause. */
         BROKEN(30, InformerState.Phase.CONNECTING),
-        /** A missing permission is often intended, and each attempt is a line in the audit log. */
+        /**
+         * The permission is missing. The list is retried rarely, because that is often intended, and each attempt adds
+         * a line to the audit log.
+         */
         FORBIDDEN(120, InformerState.Phase.FORBIDDEN),
-        /** The resource of an optional informer does not exist, as when only the image was upgraded. */
+        /** The CRD of an optional informer is missing, for example because only the operator's image was upgraded. */
         MISSING(120, InformerState.Phase.FORBIDDEN);
 
         private final int longestPause;
@@ -65,13 +76,16 @@ final class RetryingInformer<T extends HasMetadata> {
     private InformerState.Phase phase = InformerState.Phase.CONNECTING;
     private Optional<Long> disconnectedAt = Optional.empty();
     private Duration pause;
-    /** The failure that the log has named since the informer last worked. */
+    /** The kind of failure that was last logged since the informer last worked. The same kind is not logged again. */
     private Optional<Failure> logged = Optional.empty();
 
     private boolean stopped;
-    /** Counts the discarded informers, to distinguish the current one from them. */
+    /** Is incremented whenever an informer is discarded, so that late writes of a discarded informer can be ignored. */
     private final AtomicInteger generation = new AtomicInteger();
-    /** The time at which the current informer last delivered an object. A list after a gap delivers objects without a watch. */
+    /**
+     * When the current informer last delivered an object. An informer that lists again after a gap has no open watch,
+     * but it is not stuck as long as it delivers objects.
+     */
     private volatile long deliveredAt = System.nanoTime();
 
     /** @param executor runs the lists, so its size bounds how many pages are in memory */
@@ -123,7 +137,8 @@ final class RetryingInformer<T extends HasMetadata> {
     private void connect() {
         Failure otherwise = Failure.UNREACHABLE;
         try {
-            // a small list tests the permission, because the client logs a failed informer with a stack trace
+            // A list of one object tests the permission first, because fabric8 logs a stack trace for a failed
+            // informer.
             source.list(new ListOptionsBuilder().withLimit(1L).build());
             otherwise = Failure.BROKEN;
             int own = generation.get();
@@ -185,7 +200,8 @@ final class RetryingInformer<T extends HasMetadata> {
         boolean stuck = disconnectedFor(timing.giveUp())
                 && System.nanoTime() - deliveredAt > timing.giveUp().toNanos();
         if (stuck || informer.filter(SharedIndexInformer::isRunning).isEmpty()) {
-            // The next attempt names the cause. A deleted CRD of an optional informer deserves no warning.
+            // The next attempt logs the cause. An optional informer gets no warning, because its CRD may have been
+            // deleted on purpose.
             LOG.atLevel(initial.optional() ? Level.DEBUG : Level.WARN).log("the watch of {} has ended", initial.name());
             retry(Failure.BROKEN);
         } else {

@@ -10,7 +10,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/** Recognises from a pod alone that it can matter for a maintenance. {@link PodCache} also keeps servers that show none of these signs. */
+/**
+ * Recognises the pods that can matter for a maintenance, from their spec and metadata alone. A Redis pod without any of
+ * these signs is still cached by {@link PodCache} once a maintenance asks for it.
+ */
 final class ServerPods {
     private static final String PREFIX = "redis-maintenance.dev/";
     private static final int CUSTOMARY_PORT = 6379;
@@ -26,18 +29,27 @@ final class ServerPods {
                 || hasOurKey(pod.getMetadata().getAnnotations());
     }
 
-    /** Returns whether a container has the command or the port of a server. Exporters and consoles have only a similar image. */
+    /**
+     * Returns whether a container has the command or the port of a Redis server. The image does not count here, because
+     * the images of exporters and consoles have similar names.
+     */
     static boolean looksLikeServer(Pod pod) {
         return pod.getSpec().getContainers().stream().anyMatch(ServerPods::runsServer);
     }
 
-    /** Returns whether the pod must not run beside pods unlike itself, which can keep a server's pod off a Kubernetes Node. */
+    /**
+     * Returns whether the pod has a required anti-affinity against pods with other labels than its own. Such a pod can
+     * keep a Redis pod off its worker.
+     */
     static boolean avoidsOthers(Pod pod) {
         return NodeFilter.antiAffinity(pod)
                 .anyMatch(term -> !Selectors.matches(term.getLabelSelector(), Selectors.labels(pod)));
     }
 
-    /** Of the command, only a server program counts, because the arguments of clients name their server too. */
+    /**
+     * Returns whether the image, the command or a port suggests Redis or Valkey. In the command, only "redis-server"
+     * and "valkey-server" count, because the arguments of clients often contain "redis" too.
+     */
     private static boolean namesServer(Container container) {
         String image = Objects.requireNonNullElse(container.getImage(), "");
         return namesProduct(image.substring(image.lastIndexOf('/') + 1), "") || runsServer(container);

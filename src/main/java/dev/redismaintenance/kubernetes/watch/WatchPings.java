@@ -17,18 +17,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Pings the WebSocket of every watch, and closes one that does not answer. The client then continues the watch on a new connection,
- * without a list. A ping is no request, and it keeps a load balancer from dropping an idle connection.
+ * Pings the WebSocket of every watch, and closes a WebSocket that does not answer. The client then continues the watch
+ * on a new connection, without a new list. A ping is not an API request, and it keeps a load balancer from dropping an
+ * idle connection.
  *
- * <p>The Vert.x client of fabric8 7.5.2 ignores {@code websocketPingInterval}, and never calls {@code additionalConfig}. Its {@link Vertx}
- * is the only public way to its sockets, so it gets one that passes every call on.
+ * <p>The Vert.x client of fabric8 7.5.2 ignores {@code websocketPingInterval}, and never calls
+ * {@code additionalConfig}. The only public way to reach its sockets is the {@link Vertx} instance that it is given. So
+ * this class gives the client a proxy that forwards every call and intercepts new WebSockets.
  */
 public final class WatchPings {
-    /** A dead connection is closed after two intervals at most. That must be well below the time for which a webhook's renewal settles. */
+    /**
+     * A dead connection is closed after at most two intervals. That must be much shorter than one stage in the renewal
+     * of the webhook's certificate (one minute), within which every operator pod has to see the new Secret.
+     */
     public static final Duration INTERVAL = Duration.ofSeconds(10);
 
     private static final Logger LOG = LoggerFactory.getLogger(WatchPings.class);
-    /** The client learns of a closed socket only after this wait for the peer's answer. The default of Vert.x is ten seconds. */
+    /**
+     * How long Vert.x waits for the API server to confirm the closing of a WebSocket. The Kubernetes client reconnects
+     * only after this wait, for which the default is ten seconds.
+     */
     private static final int CLOSING_SECONDS = 1;
 
     private final Vertx vertx;
