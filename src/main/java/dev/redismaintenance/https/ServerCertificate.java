@@ -51,11 +51,11 @@ public record ServerCertificate(String pem, String keyPem, Set<String> dnsNames,
     /**
      * Reads a mounted Secret of the type {@code kubernetes.io/tls}.
      *
-     * @param known is returned if the files have not changed, which saves parsing them
+     * @param known the certificate of the last read. If the files have not changed, it is returned without parsing
      */
     public static ServerCertificate read(Path folder, Optional<ServerCertificate> known)
             throws IOException, GeneralSecurityException {
-        // Latin-1 decodes any comment around the PEM blocks.
+        // Latin-1 can decode every byte, so a comment around the PEM blocks cannot make the read fail.
         String pem = Files.readString(folder.resolve("tls.crt"), StandardCharsets.ISO_8859_1);
         String keyPem = Files.readString(folder.resolve("tls.key"), StandardCharsets.ISO_8859_1);
         return known.isPresent() && known.get().consistsOf(pem, keyPem) ? known.get() : parse(pem, keyPem);
@@ -63,7 +63,7 @@ public record ServerCertificate(String pem, String keyPem, Set<String> dnsNames,
 
     private static X509KeyManager keyManager(PemKeyCertOptions options) throws GeneralSecurityException {
         try {
-            // Vert.x needs an instance only to read files.
+            // The Vertx argument may be null, because it is only used to read files.
             return (X509KeyManager) options.getKeyManagerFactory(null).getKeyManagers()[0];
         } catch (Exception e) {
             throw new GeneralSecurityException("the certificate or its key is not valid PEM", e);
@@ -110,7 +110,7 @@ public record ServerCertificate(String pem, String keyPem, Set<String> dnsNames,
         return new PrivateKeyEntry(keys.getPrivateKey(alias), keys.getCertificateChain(alias));
     }
 
-    /** Leaves out the key. */
+    /** Omits the private key, which must not reach a log. */
     @Override
     public String toString() {
         return "a certificate that is valid until " + notAfter;

@@ -14,18 +14,24 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedKeyManager;
 
 /**
- * Gives TLS a certificate that can be replaced at any moment. {@code updateSSLOptions} of Vert.x 4.5 cannot do that: it drops the
- * connections that arrive while it loads the new certificate.
+ * A TLS key manager whose certificate can be replaced while the HTTPS server runs. {@code updateSSLOptions} of Vert.x
+ * 4.5 is no alternative, because it drops the connections that arrive while it loads the new certificate.
  */
 public final class ServerKeys extends X509ExtendedKeyManager {
-    /** The newest comes first. The one before stays, because a handshake asks for alias, key and chain in separate calls. */
+    /**
+     * The newest certificate, followed by the previous certificate. A handshake asks for alias, key and chain in
+     * separate calls, so a handshake that began before a replacement still needs the previous certificate.
+     */
     private volatile List<Named> entries = List.of();
 
     private int replacements;
 
     private record Named(String alias, PrivateKeyEntry entry) {}
 
-    /** Returns the options of an HTTPS server with these keys. It may listen once {@link #replace} has given it a certificate. */
+    /**
+     * Returns the options for an HTTPS server that uses this key manager. Call {@link #replace} with a first
+     * certificate before the server listens.
+     */
     public HttpServerOptions serverOptions(String host, int port) {
         return new HttpServerOptions()
                 .setHost(host)
@@ -34,7 +40,7 @@ public final class ServerKeys extends X509ExtendedKeyManager {
                 .setKeyCertOptions(KeyCertOptions.wrap(this));
     }
 
-    /** New connections get this certificate, and open ones stay open. */
+    /** Uses this certificate for new connections. Existing connections stay open. */
     public synchronized void replace(ServerCertificate certificate) throws GeneralSecurityException {
         Named named = new Named("certificate-" + ++replacements, certificate.entry());
         entries = Stream.concat(Stream.of(named), entries.stream().limit(1)).toList();

@@ -13,9 +13,10 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * The fields of an AdmissionReview that the webhook needs. The review of a deletion holds the whole pod, so the rest is skipped unread.
+ * The fields of an AdmissionReview that the webhook needs. The parser skips all other fields, because the review of a
+ * deletion contains the whole pod.
  *
- * @param fields    the values by their JSON pointers
+ * @param fields the values by their JSON pointers
  * @param restarted the containers that a resize restarts
  */
 record AdmissionRequest(Map<String, String> fields, Set<String> restarted) {
@@ -24,7 +25,9 @@ record AdmissionRequest(Map<String, String> fields, Set<String> restarted) {
     private static final String STATEFULSET_CONTROLLER = "system:serviceaccount:kube-system:statefulset-controller";
     private static final String KUBELET = "system:node:";
 
-    /** These remove pods whose namespace, owner or worker is gone. */
+    /**
+     * The controllers that delete a pod whose namespace, owner or worker is gone. Their deletions are never delayed.
+     */
     private static final Set<String> COLLECTORS = Set.of(
             "system:serviceaccount:kube-system:namespace-controller",
             "system:serviceaccount:kube-system:generic-garbage-collector",
@@ -41,7 +44,7 @@ record AdmissionRequest(Map<String, String> fields, Set<String> restarted) {
     private static final String NAME = "/request/name";
     private static final String USER = "/request/userInfo/username";
     private static final String DRY_RUN = "/request/dryRun";
-    /** {@code kubectl drain --dry-run=server} sets only this one. */
+    /** {@code kubectl drain --dry-run=server} sets only this field, and not {@code request.dryRun}. */
     private static final String EVICTION_DRY_RUN = "/request/object/deleteOptions/dryRun/0";
 
     private static final String EVICTED_UID = "/request/object/deleteOptions/preconditions/uid";
@@ -103,9 +106,10 @@ record AdmissionRequest(Map<String, String> fields, Set<String> restarted) {
     }
 
     /**
-     * Returns the disruption, or empty for a request that never waits. The configuration has the same exemptions; they are repeated
-     * here, so that a changed configuration cannot delay forced deletions, kubelets or the operator's own pods. The deletion of a
-     * collection has no name.
+     * Returns the disruption that the request asks for, or empty if the request is exempt and always passes at once.
+     * The webhook's configuration has the same exemptions. They are repeated here, so that even an edited configuration
+     * cannot delay forced deletions, kubelets or the operator's own pods. The deletion of a collection is exempt too,
+     * because it names no pod.
      */
     Optional<Disruption> disruption(String ownNamespace) {
         boolean pod = text(GROUP).isEmpty()
@@ -129,7 +133,10 @@ record AdmissionRequest(Map<String, String> fields, Set<String> restarted) {
                 .filter(resize -> is("UPDATE", "resize") && !restarted.isEmpty());
     }
 
-    /** The API server fills in the pod's own grace period before it calls the webhook ({@code BeforeDelete}). */
+    /**
+     * Returns whether the caller has forced the deletion with a grace period of 0. A pod whose own grace period is 0
+     * does not count, because the API server fills in that value before it calls the webhook ({@code BeforeDelete}).
+     */
     private boolean isForced() {
         return text(GRACE_PERIOD).equals("0") && !text(USUAL_GRACE_PERIOD).equals("0");
     }

@@ -11,8 +11,9 @@ record Answer(Outcome outcome, int status, String json) {
     private static final int TOO_MANY_REQUESTS = 429;
 
     /**
-     * A refusal has the code 429, the only one that {@code kubectl drain} repeats. The API server turns {@code retryAfterSeconds} into the
-     * header {@code Retry-After}. client-go then repeats the request by itself, and shows no message.
+     * Builds the AdmissionReview for a decision. A refusal has the code 429, because {@code kubectl drain} retries no
+     * other code. The API server turns {@code retryAfterSeconds} into the header {@code Retry-After}. With that header,
+     * client-go repeats the request by itself, and shows the user no message.
      */
     static Answer review(String uid, AdmissionResponse decided) {
         boolean allowed = decided.refusal().isEmpty();

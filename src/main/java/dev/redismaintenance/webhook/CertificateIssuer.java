@@ -28,11 +28,12 @@ import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
 /**
- * Issues self-signed certificates. The API server trusts the certificate itself, so there is no authority whose key would need care.
- * Bouncy Castle only encodes, and only the pod that issues loads it.
+ * Issues self-signed certificates for the webhook. The API server trusts each certificate directly, so there is no CA
+ * key to protect. Bouncy Castle is used only to encode the certificate, so only a pod that issues a certificate loads
+ * those classes.
  */
 final class CertificateIssuer {
-    /** The clock of an API server may be behind. */
+    /** A certificate is valid from this long before it is issued, because the clock of an API server may be behind. */
     private static final Duration BACKDATED = Duration.ofHours(1);
 
     private static final int SERIAL_BITS = 127;
@@ -46,7 +47,7 @@ final class CertificateIssuer {
             generator.initialize(new ECGenParameterSpec("secp256r1"));
             KeyPair pair = generator.generateKeyPair();
             BigInteger serial = new BigInteger(SERIAL_BITS, new SecureRandom()).setBit(0);
-            // A common name has at most 64 characters, which the DNS name can exceed.
+            // The DNS name is not used as the common name, because a common name has at most 64 characters.
             X500Name name = new X500Name("CN=redis-maintenance-" + serial.toString(16));
             Instant from = now.minus(BACKDATED).truncatedTo(ChronoUnit.SECONDS);
             Instant until = now.plus(lifetime).truncatedTo(ChronoUnit.SECONDS);

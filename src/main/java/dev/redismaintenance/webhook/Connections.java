@@ -19,18 +19,25 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Limits and ends the connections of the server, so that no call fails by that. Those that have not shown the token have a limit of their
- * own, and the oldest of them makes room, so that idle strangers cannot lock the API server out. No timer ends them early, because Go's
- * HTTP client keeps connections that it has opened and then not needed. Only the event loop of the server uses an instance.
+ * Limits and closes the connections of the webhook's server, without making a call of the API server fail.
+ *
+ * <p>A connection is "unverified" until a request on it has shown the webhook's token. Unverified connections have
+ * their own limit, at which the oldest is closed, so that idle connections of other clients cannot lock the API server
+ * out. They have no short timeout, because Go's HTTP client keeps spare connections that it has not used yet.
+ *
+ * <p>Only the event loop of the server may use an instance.
  */
 final class Connections {
     /** A drain evicts all pods of a worker at once, 110 by default, with up to two calls each. This is enough for four workers. */
     static final int UNVERIFIED_LIMIT = 1024;
 
-    /** The API server keeps 25 idle connections for each webhook. Further ones end with their answer, which harms no call. */
+    /**
+     * The API server keeps 25 idle connections for each webhook. A connection above this limit is closed after its
+     * response, which makes no call fail.
+     */
     private static final int IDLE_LIMIT = 256;
 
-    /** The time in which the last bytes cross the network. */
+    /** The delay before a connection is closed, in which bytes that are under way can still arrive. */
     private static final long LINGER_MILLIS = 1000;
 
     private final Vertx vertx;
@@ -57,12 +64,17 @@ final class Connections {
         }
     }
 
-    /** Returns whether the connection has had its last answer, which also answers a request that arrives now. */
+    /**
+     * Returns whether {@link #closeIfUnused} has already sent a 503 on the connection. The client takes that 503 as the
+     * response to its next request, so such a request must not be answered again.
+     */
     boolean isClosing(HttpConnection connection) {
         return closing.contains(connection);
     }
 
-    /** Notes that a call with the token is under way, whose connection nothing here may end. */
+    /**
+     * Notes that a call with a valid token is under way on the connection. This class does not close such a connection.
+     */
     void callBegan(HttpConnection connection) {
         unverified.remove(connection);
         idle.remove(connection);
@@ -74,7 +86,10 @@ final class Connections {
         return idle.size() < IDLE_LIMIT && busy.remove(connection) && idle.add(connection);
     }
 
-    /** Ends the unused connections. The result completes when the others have ended too, with their answers. */
+    /**
+     * Closes the unused connections. The future completes when all connections are closed, including those that first
+     * have to finish a call.
+     */
     Future<Void> closeAll() {
         allClosed = Optional.of(Promise.promise());
         List<HttpConnection> unused =
@@ -85,8 +100,9 @@ final class Connections {
     }
 
     /**
-     * A request may be on its way, and Go does not repeat a POST whose connection has ended. So the connection gets an answer in advance:
-     * an idle client drops the connection, and client-go repeats a request after 503 with Retry-After ({@code rest/with_retry.go}).
+     * Closes a connection that has no call under way, after sending an unrequested 503 with Retry-After. A request may
+     * already be on its way, and Go does not repeat a POST whose connection was closed. With the 503, client-go repeats
+     * such a request ({@code rest/with_retry.go}). A client that has sent nothing just drops the connection.
      */
     private void closeIfUnused(HttpConnection connection) {
         if (!unverified.remove(connection) && !idle.remove(connection)) {
@@ -101,7 +117,8 @@ final class Connections {
                 .set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
         // Vert.x has no interface for a response without a request.
         ((ConnectionBase) connection).channel().writeAndFlush(retry);
-        // A request that meets a closed socket resets the connection, which can discard the answer.
+        // The socket is closed later, because a request that arrives at a closed socket resets the connection, and the
+        // reset can discard the 503.
         vertx.setTimer(LINGER_MILLIS, timer -> connection.close());
     }
 

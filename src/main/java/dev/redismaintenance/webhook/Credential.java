@@ -4,8 +4,9 @@ import dev.redismaintenance.https.ServerCertificate;
 import java.util.Optional;
 
 /**
- * What the API server and the webhook know each other by. Both parts are renewed together.
+ * The secrets by which the API server and the webhook authenticate each other. The certificate identifies the webhook,
+ * and the token in the URL path identifies the API server. Both are renewed together.
  *
- * @param certificate is empty if the certificate is mounted
+ * @param certificate empty if the certificate is mounted, for example from cert-manager
  */
 record Credential(TokenKey tokenKey, Optional<ServerCertificate> certificate) {}

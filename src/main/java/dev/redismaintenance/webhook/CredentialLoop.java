@@ -12,10 +12,16 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps the Secret, the configuration and this pod's server in agreement. Every operator pod runs one, and none of them leads. */
+/**
+ * Keeps the webhook's certificate and token consistent between the Secret, the ValidatingWebhookConfiguration and this
+ * pod's HTTPS server. Every operator pod runs this loop, without leader election.
+ */
 final class CredentialLoop {
     private static final Logger LOG = LoggerFactory.getLogger(CredentialLoop.class);
-    /** A repair takes three writes, and may lose races with other pods. More mean that something else writes too. */
+    /**
+     * The limit of writes in one run. A repair takes three writes, and some may lose a race with other operator pods.
+     * If the limit is reached, some other program keeps changing the objects.
+     */
     private static final int MAX_WRITES = 8;
 
     private final WebhookSettings settings;
@@ -25,7 +31,10 @@ final class CredentialLoop {
     private final CredentialPlanner planner;
     private final Optional<MountedCertificate> mounted;
     private Credentials served = Credentials.NONE;
-    /** The configuration that agreed with {@link #served} at the last read. It is empty after a problem and during a renewal. */
+    /**
+     * The entries of the configuration at the last read, if they matched {@link #served}. The value is empty after a
+     * problem and during a renewal, which makes the next run read the objects again.
+     */
     private Optional<List<Registration>> agreed = Optional.empty();
 
     /** The part of the HTTPS server that the loop controls. */
@@ -45,8 +54,9 @@ final class CredentialLoop {
     }
 
     /**
-     * Returns when the API server can call this pod. It reads the objects only if they may have changed or a write is due, so every write
-     * follows a new read. The token's period limits how long a change can be missed.
+     * Updates the objects and the server, and returns normally if the API server can then call this pod. The objects
+     * are read only if they may have changed or a write is due, so every write is based on a new read. A change that
+     * the watches miss is noticed at the latest when the token is next replaced.
      */
     void run() throws WebhookProblem {
         Instant now = clock.instant();
@@ -62,8 +72,8 @@ final class CredentialLoop {
     private void reconcile() throws WebhookProblem {
         agreed = Optional.empty();
         for (int writes = 0; writes < MAX_WRITES; writes++) {
-            // The configuration is read first. So a write from an outdated Secret conflicts with the write from the
-            // newer one.
+            // The configuration is read before the Secret. If another pod meanwhile updates the configuration from a
+            // newer Secret, this pod's write of the outdated values fails with a conflict.
             List<Registration> registered = objects.registrations();
             Credentials stored = read(registered);
             Instant now = clock.instant();
@@ -72,7 +82,8 @@ final class CredentialLoop {
             }
             Optional<Step> step = planner.next(stored, served, registered, now);
             if (step.isEmpty()) {
-                // A renewal allows each pod only the settling time, so it does not rely on the watches.
+                // During a renewal, every run reads the objects instead of relying on the watches, because each pod has
+                // to notice a stage before that stage ends.
                 agreed = stored.renewing() ? Optional.empty() : Optional.of(registered);
                 serveMounted(registered, now);
                 return;
@@ -83,13 +94,17 @@ final class CredentialLoop {
                 "Something else keeps changing the Secret or the configuration of the webhook. Let it ignore the operator's fields.");
     }
 
-    /** Without the Secret, the token is still replaced from memory, because it would expire otherwise. */
+    /**
+     * Reads the credentials from the Secret. If that fails, the token in the configuration is still replaced on time,
+     * with the key that this pod has in memory. Otherwise the token would expire.
+     */
     private Credentials read(List<Registration> registered) throws WebhookProblem {
         try {
             return objects.credentials();
         } catch (WebhookProblem problem) {
             Instant now = clock.instant();
-            // Other pods may have moved on to credentials that this one cannot read, and their token must stay.
+            // The token is replaced only if it comes from this pod's key. Other pods may have registered the token of a
+            // newer key, which this pod cannot read and must not overwrite.
             boolean own = registered.stream()
                     .allMatch(entry ->
                             served.accepts(entry.path(), now, settings.timing().tokenPeriod()));

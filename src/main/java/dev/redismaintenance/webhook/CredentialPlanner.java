@@ -5,8 +5,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides the next write to the Secret or the configuration. A renewal has three stages: the next credential is trusted, it is served,
- * and the previous one is dropped. A stage ends when the configuration has agreed with it for the settling time.
+ * Decides the next write to the webhook's Secret or its ValidatingWebhookConfiguration. A renewal has three stages.
+ * First the new credential is trusted, then the pods serve it, and finally the old credential is dropped. A stage ends
+ * once the configuration has matched it for {@link WebhookSettings.Timing#settle()}.
  */
 final class CredentialPlanner {
     /** A certificate is renewed in the last third of its lifetime, as cert-manager does it. */
@@ -17,7 +18,10 @@ final class CredentialPlanner {
     /** One write. */
     sealed interface Step {}
 
-    /** Stores a new credential: as the next one of those that are kept, or as the current one if none is. */
+    /**
+     * Generates a credential and stores it in the Secret. It becomes the next credential if {@code kept} has a current
+     * credential, and otherwise the current credential.
+     */
     record Issue(Credentials kept) implements Step {
         Credentials with(Credential issued) {
             return kept.current().isPresent() ? kept.withNext(issued) : Credentials.of(issued);
@@ -26,9 +30,13 @@ final class CredentialPlanner {
 
     record Store(Credentials credentials) implements Step {}
 
-    /** @param bundle is empty if the field belongs to cert-manager */
+    /**
+     * Writes the CA bundle and the URL path into the configuration.
+     *
+     * @param bundle empty if cert-manager manages the field {@code caBundle}
+     */
     record Register(Optional<String> bundle, String path) implements Step {
-        /** Leaves out the path, which is the token. */
+        /** Omits the path, because the path is the secret token. */
         @Override
         public String toString() {
             return "Register";
@@ -39,11 +47,11 @@ final class CredentialPlanner {
         this.settings = settings;
     }
 
-    /** @param served what this pod has served so far */
+    /** @param served the credentials that this pod's server currently uses */
     Optional<Step> next(Credentials stored, Credentials served, List<Registration> registered, Instant now) {
         if (!usable(stored.current(), now)) {
-            // An emptied Secret starts an ordinary renewal from what is served, so it opens no gap and still revokes
-            // the keys.
+            // If somebody has emptied the Secret, an ordinary renewal starts from the credential that this pod serves.
+            // So no call fails meanwhile, and the old keys are still revoked at the end.
             boolean keep = usable(served.current(), now);
             return Optional.of(new Issue(keep ? Credentials.of(served.current().orElseThrow()) : Credentials.NONE));
         }
@@ -53,11 +61,15 @@ final class CredentialPlanner {
         return register(stored, registered, now).or(() -> renew(stored, now));
     }
 
-    /** Returns the write that makes the configuration agree with the credentials, which must have a current one. */
+    /**
+     * Returns the write that makes the configuration match the credentials, or empty if it already matches. The
+     * credentials must include a current credential.
+     */
     Optional<Step> register(Credentials credentials, List<Registration> registered, Instant now) {
         TokenKey key = credentials.current().orElseThrow().tokenKey();
         String path = key.path(now, settings.timing().tokenPeriod());
-        // A pod whose clock is ahead has written this one. Writing the older one back would make the two alternate.
+        // A pod whose clock is ahead may already have written the token of the next period. That token is kept, because
+        // the two pods would otherwise overwrite each other in turns.
         String ahead = key.path(
                 now.plus(settings.timing().tokenPeriod()), settings.timing().tokenPeriod());
         Optional<String> bundle = settings.issuesCertificate() ? Optional.of(credentials.bundle()) : Optional.empty();
@@ -73,7 +85,7 @@ final class CredentialPlanner {
         if (!stored.renewing()) {
             return due(current, now) ? Optional.of(new Issue(stored)) : Optional.empty();
         }
-        // A time far in the future comes from a wrong clock, and would stop the renewal.
+        // A stored time far in the future is ignored. It comes from a wrong clock, and would block the renewal.
         Optional<Instant> since = stored.registeredAt()
                 .filter(time -> time.isBefore(now.plus(settings.timing().tokenPeriod())));
         if (since.isEmpty()) {

@@ -9,10 +9,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The content of the Secret. The pods serve the current credential. The next and the previous one exist only during a renewal, and are
- * trusted too.
+ * The content of the webhook's Secret. The operator pods serve the current credential. A next or a previous credential
+ * exists only during a renewal, and is trusted too.
  *
- * @param registeredAt when a pod first saw that the configuration agrees with this stage of a renewal
+ * @param registeredAt when an operator pod first saw that the configuration matches the present stage of a renewal
  */
 record Credentials(
         Optional<Credential> current,
@@ -56,7 +56,10 @@ record Credentials(
         return all().stream().anyMatch(credential -> credential.tokenKey().accepts(path, now, tokenPeriod));
     }
 
-    /** The order is by age, so that a promotion does not change the bundle. */
+    /**
+     * Returns the credentials from oldest to newest, so that the bundle stays the same when the next credential becomes
+     * the current credential.
+     */
     private List<Credential> all() {
         return Stream.of(previous, current, next).flatMap(Optional::stream).toList();
     }

@@ -13,7 +13,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.StreamSupport;
 
-/** Reads and watches both configurations by name, and writes the second. Several threads may use an instance. */
+/**
+ * Implements {@link FailClosedConfiguration} with the fabric8 client. It reads and watches the main ("first") and the
+ * fail-closed ("second") configuration by name, and writes only the fail-closed configuration. This class is
+ * thread-safe.
+ */
 final class Fabric8FailClosedConfiguration implements FailClosedConfiguration, AutoCloseable {
     private final KubernetesClient client;
     private final WebhookSettings settings;
@@ -35,7 +39,7 @@ final class Fabric8FailClosedConfiguration implements FailClosedConfiguration, A
                         secondName, WebhookCalls.configuration(once, settings.failClosedConfiguration()), pause));
     }
 
-    /** Opens the watches that are not open. One thread calls this. */
+    /** Opens the watches that are not open. Only one thread may call this method. */
     void watch() {
         watches.forEach(ObjectWatch::keepOpen);
     }
@@ -53,7 +57,8 @@ final class Fabric8FailClosedConfiguration implements FailClosedConfiguration, A
             }
         }
         if (last.isEmpty()) {
-            // The second is read first. So a copy of an outdated entry conflicts with the copy of the newer one.
+            // The fail-closed configuration is read before the main configuration. If another pod meanwhile copies a
+            // newer entry, this pod's write of the outdated entry fails with a conflict.
             GenericKubernetesResource second = WebhookCalls.require(
                     secondName, WebhookCalls.configuration(client, settings.failClosedConfiguration()));
             Optional<JsonNode> first = WebhookCalls.get(

@@ -14,7 +14,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** Reads, writes and watches the two objects by name. One thread uses an instance. */
+/**
+ * Reads, writes and watches the webhook's Secret and its ValidatingWebhookConfiguration by name. Only one thread may
+ * use an instance.
+ */
 final class Fabric8WebhookObjects implements WebhookObjects, AutoCloseable {
     private final KubernetesClient client;
     private final WebhookSettings settings;
@@ -32,7 +35,8 @@ final class Fabric8WebhookObjects implements WebhookObjects, AutoCloseable {
         this.secretName = "The Secret " + settings.namespace() + "/" + settings.secret();
         this.configurationName = "The ValidatingWebhookConfiguration " + settings.configuration();
         KubernetesClient once = WebhookCalls.withoutRetries(client);
-        // A role of an earlier version lacks the verb, and each refused attempt is a line in the audit log.
+        // A failed watch is retried rarely. The RBAC role of an earlier version of the operator lacks the verb "watch",
+        // and each refused attempt adds a line to the audit log.
         Duration pause = settings.timing().tokenPeriod();
         this.watches = List.of(
                 new ObjectWatch<>(secretName, secret(once), pause),

@@ -4,23 +4,30 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import java.util.Optional;
 
-/** The second ValidatingWebhookConfiguration. It is installed without webhooks, so that no tool competes with the operator for them. */
+/**
+ * Reads and writes the fail-closed ("second") ValidatingWebhookConfiguration. Its entries have
+ * {@code failurePolicy: Fail}, so the pods that they select stay held when a call of the webhook fails. The main
+ * ("first") configuration usually lets such requests pass.
+ *
+ * <p>The fail-closed configuration is installed without entries, so that Helm or a GitOps tool does not revert the
+ * entries that the operator writes.
+ */
 interface FailClosedConfiguration {
     /**
-     * @param version the resourceVersion of the second configuration
-     * @param first   the operator's entry in the first configuration, which was read after that version
+     * @param version the resourceVersion of the fail-closed configuration
+     * @param first the operator's entry in the main configuration, which was read after the fail-closed configuration
      */
     record Stored(String version, JsonNode entries, Optional<JsonNode> first) {
-        /** Leaves out the entries, which have the token. */
+        /** Omits the entries, because they contain the secret token. */
         @Override
         public String toString() {
             return "version " + version;
         }
     }
 
-    /** Returns the last result again, unless one of the two configurations may have changed. */
+    /** Reads both configurations. Returns the cached result of the last read if neither can have changed since. */
     Stored read() throws WebhookProblem;
 
-    /** Returns false if someone has changed the configuration since it was read. */
+    /** Replaces the entries of the fail-closed configuration. Returns false if it has changed since it was read. */
     boolean write(Stored read, ArrayNode entries) throws WebhookProblem;
 }

@@ -15,13 +15,17 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Translates between workloads and the field {@code webhooks} of the second configuration. Each entry is a copy of the first
- * configuration's, with {@code failurePolicy: Fail} and a condition that selects the names of the pods.
+ * Translates between a set of workloads and the field {@code webhooks} of the {@link FailClosedConfiguration}. Each
+ * entry is a copy of the operator's entry in the main configuration, with {@code failurePolicy: Fail} and a match
+ * condition that selects the workloads' pods by name.
  */
 final class FailClosedEntries {
     static final String NAME = "held.redis-maintenance.dev";
 
-    /** An expression has at most 100,000 characters, and its cost at run time grows with the pattern's length. */
+    /**
+     * A longer pattern is split over several entries. A CEL expression has at most 100,000 characters, and its cost at
+     * run time grows with the length of the pattern.
+     */
     private static final int MAX_PATTERN_LENGTH = 20_000;
 
     private static final int MAX_CONDITIONS = 64;
@@ -37,7 +41,10 @@ final class FailClosedEntries {
 
     private FailClosedEntries() {}
 
-    /** @param first the operator's entry in the first configuration. Without it, or if it fails closed itself, nothing is needed */
+    /**
+     * @param first the operator's entry in the main configuration. The result has no entries if that entry is missing,
+     *     or already fails closed
+     */
     static ArrayNode write(Optional<JsonNode> first, Set<Workload> workloads) {
         ArrayNode entries = JsonNodeFactory.instance.arrayNode();
         if (failsOpen(first)) {
@@ -54,7 +61,10 @@ final class FailClosedEntries {
                 .isPresent();
     }
 
-    /** Returns the workloads that the entries select. What the operator has not written counts for nothing, and so is replaced. */
+    /**
+     * Returns the workloads that the entries select. An entry in any other format than the operator's is ignored, so
+     * the next write replaces it.
+     */
     static Set<Workload> read(JsonNode entries) {
         return entries.findValuesAsText(EXPRESSION).stream()
                 .map(SELECTION::matcher)
@@ -67,7 +77,7 @@ final class FailClosedEntries {
                 .collect(Collectors.toSet());
     }
 
-    /** The order is fixed, so that all operator pods write the same text. */
+    /** The workloads are sorted, so that all operator pods write the same text. */
     private static List<String> patterns(Set<Workload> workloads) {
         List<String> patterns = new ArrayList<>();
         StringBuilder pattern = new StringBuilder();
@@ -85,7 +95,10 @@ final class FailClosedEntries {
         return patterns;
     }
 
-    /** The dot is the only character of a name in Kubernetes that has a meaning in a pattern or a string. */
+    /**
+     * Only the dot has to be escaped. No other character of a Kubernetes name is special in a regular expression or a
+     * CEL string.
+     */
     private static String pattern(Workload workload) {
         return workload.namespace() + "/" + workload.name().replace(".", "[.]")
                 + (workload.statefulSet() ? ORDINAL : "");
@@ -97,7 +110,8 @@ final class FailClosedEntries {
         ArrayNode conditions = entry.withArrayProperty(CONDITIONS);
         String expression = selection;
         if (conditions.size() >= MAX_CONDITIONS) {
-            // The line break ends a comment in the user's expression.
+            // The entry has no room for another condition, so the selection is joined to the last condition. The line
+            // break ends any comment at the end of the user's expression.
             expression = "("
                     + conditions.remove(conditions.size() - 1).path(EXPRESSION).asText() + "\n) && " + selection;
         }

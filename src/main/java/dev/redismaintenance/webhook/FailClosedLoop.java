@@ -11,15 +11,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the second configuration in agreement with the first one and with the workloads. Every operator pod runs one, and none of them
- * leads, because the other pod may be the one that is silent. The methods may run at the same time: each write names the version it read.
+ * Keeps the {@link FailClosedConfiguration} up to date with the main webhook configuration and with the workloads that
+ * have to fail closed. Every operator pod runs this loop without leader election, because a leader could be the very
+ * pod that has stopped answering. The methods may run concurrently, because each write has the resourceVersion that was
+ * read as its precondition.
  */
 record FailClosedLoop(FailClosedConfiguration configuration, FailClosedWorkloads workloads) {
     private static final Logger LOG = LoggerFactory.getLogger(FailClosedLoop.class);
-    /** A write may lose races with other pods. More of them mean that something else writes too. */
+    /**
+     * The limit of attempts in one update. A write may lose a race with other operator pods. If the limit is reached,
+     * some other program keeps changing the configuration.
+     */
     private static final int MAX_WRITES = 8;
 
-    /** Adds the workloads whose pods were just asked to leave, or put into maintenance. It sends no request while there are none. */
+    /**
+     * Adds the workloads with a pod that somebody has asked to stop, or that is in maintenance. This method sends no
+     * request while there is no such workload.
+     */
     void addUrgent() throws WebhookProblem {
         Set<Workload> urgent = workloads.urgent();
         if (urgent.isEmpty()) {
@@ -36,7 +44,7 @@ record FailClosedLoop(FailClosedConfiguration configuration, FailClosedWorkloads
         }
     }
 
-    /** Copies what has changed in the first configuration, and adds and removes workloads. */
+    /** Copies changes of the main configuration into the fail-closed configuration, and adds and removes workloads. */
     void reconcile() throws WebhookProblem {
         if (workloads.equals(FailClosedWorkloads.NONE) && !isReadable()) {
             return;
@@ -44,7 +52,10 @@ record FailClosedLoop(FailClosedConfiguration configuration, FailClosedWorkloads
         update(workloads::next);
     }
 
-    /** An installation that never fails closed needs neither the object nor the permission. */
+    /**
+     * Returns false instead of reporting a problem. An installation that never fails closed needs neither the
+     * fail-closed configuration nor the permission to read it.
+     */
     private boolean isReadable() {
         try {
             configuration.read();

@@ -8,7 +8,10 @@ import java.security.GeneralSecurityException;
 import java.time.Instant;
 import java.util.Optional;
 
-/** Reads the certificate from a mounted Secret of the type {@code kubernetes.io/tls}. One thread uses an instance. */
+/**
+ * Reads the certificate from a mounted Secret of the type {@code kubernetes.io/tls}. Only one thread may use an
+ * instance.
+ */
 final class MountedCertificate {
     private final Path folder;
     private final String dnsName;

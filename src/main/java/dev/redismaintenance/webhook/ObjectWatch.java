@@ -11,7 +11,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Tells whether one object may have changed. Without an open watch, it always may. */
+/**
+ * Watches one Kubernetes object, and tells whether it may have changed. While the watch is not open, the answer is
+ * always yes, so the caller falls back to polling.
+ */
 final class ObjectWatch<T> implements Watcher<T>, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ObjectWatch.class);
 
@@ -25,8 +28,9 @@ final class ObjectWatch<T> implements Watcher<T>, AutoCloseable {
     private Optional<Long> failedAt = Optional.empty();
 
     /**
-     * @param object must belong to a client that does not reconnect, because that would hide a gap
-     * @param pause  the time between two attempts that fail
+     * @param object must come from a client that does not reconnect its watches, because a silent reconnection would
+     *     hide that changes may have been missed
+     * @param pause how long to wait after a failed attempt to open the watch
      */
     ObjectWatch(String name, Watchable<T> object, Duration pause) {
         this.name = name;
@@ -39,7 +43,7 @@ final class ObjectWatch<T> implements Watcher<T>, AutoCloseable {
         return changed.getAndSet(false) || !open;
     }
 
-    /** Opens the watch, unless it is open or has failed recently. One thread calls this. */
+    /** Opens the watch, unless it is open or has failed recently. Only one thread may call this method. */
     void keepOpen() {
         if (open
                 || failedAt.filter(time -> System.nanoTime() - time < pause.toNanos())
@@ -69,7 +73,10 @@ final class ObjectWatch<T> implements Watcher<T>, AutoCloseable {
         changed.set(true);
     }
 
-    /** The cause stays out of the log, because it can quote the object. The next read reports a problem that lasts. */
+    /**
+     * Does not log the cause, because it can quote the object with its secrets. If the problem lasts, the next read of
+     * the object reports it.
+     */
     @Override
     public void onClose(WatcherException cause) {
         LOG.debug("{} is no longer watched", name);

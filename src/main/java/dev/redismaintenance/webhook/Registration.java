@@ -1,12 +1,12 @@
 package dev.redismaintenance.webhook;
 
 /**
- * What one webhook of the configuration tells the API server about the operator. A missing field is an empty text.
+ * The CA bundle and the URL path of one entry of the ValidatingWebhookConfiguration. A missing field is an empty text.
  *
- * @param bundle the trusted certificates, as PEM
+ * @param bundle the certificates that the API server trusts, as PEM
  */
 record Registration(String bundle, String path) {
-    /** Leaves out the path, which is the token. */
+    /** Omits the path, because the path is the secret token. */
     @Override
     public String toString() {
         return "a registration";

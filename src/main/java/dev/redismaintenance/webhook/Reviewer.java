@@ -13,11 +13,11 @@ import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Answers an AdmissionReview with what the policy says. */
+/** Parses an AdmissionReview, asks the {@link DisruptionPolicy} for a decision, and builds the HTTP response. */
 final class Reviewer {
     private static final Logger LOG = LoggerFactory.getLogger(Reviewer.class);
 
-    private static final Duration WAY = Duration.ofMillis(1500);
+    private static final Duration NETWORK_TIME = Duration.ofMillis(1500);
 
     private final DisruptionPolicy policy;
     private final String ownNamespace;
@@ -27,13 +27,14 @@ final class Reviewer {
         this.ownNamespace = ownNamespace;
     }
 
-    /** @param timeout how long the API server waits */
+    /** @param timeout how long the API server waits for the response */
     CompletableFuture<Answer> answer(byte[] body, Duration timeout) {
         AdmissionRequest request;
         try {
             request = AdmissionRequest.parse(body);
         } catch (IOException e) {
-            // The exception is left out, because it can quote the body, and so the environment of a pod.
+            // The exception is neither logged nor sent, because it can quote the body, which contains a pod's
+            // environment.
             String message =
                     "The body is not an AdmissionReview of " + AdmissionRequest.API_VERSION + " with a request.uid.";
             return CompletableFuture.completedFuture(
@@ -45,10 +46,14 @@ final class Reviewer {
                         CompletableFuture.completedFuture(Answer.review(request.uid(), AdmissionResponse.allowed())));
     }
 
-    /** Half of the time is left for the way, because a late refusal lets a pod go. A deletion passes in either case. */
+    /**
+     * Returns how long the policy may take to decide. For a request that may be refused, half of the API server's
+     * timeout is reserved for the network, because a refusal that arrives too late lets the pod stop. A deletion or a
+     * resize is allowed in any case, so the policy may use all of the timeout but {@link #NETWORK_TIME}.
+     */
     private static Duration patience(Disruption disruption, Duration timeout) {
         Duration half = timeout.dividedBy(2);
-        return disruption.kind().isOnlyDelayed() ? Collections.max(List.of(half, timeout.minus(WAY))) : half;
+        return disruption.kind().isOnlyDelayed() ? Collections.max(List.of(half, timeout.minus(NETWORK_TIME))) : half;
     }
 
     private CompletableFuture<Answer> judge(String uid, Disruption disruption, Duration patience) {

@@ -13,7 +13,10 @@ import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Translates between credentials and the field {@code data} of the Secret. A damaged part counts as missing, and so is replaced. */
+/**
+ * Translates between credentials and the field {@code data} of the Secret. A damaged value counts as missing, so the
+ * operator replaces it.
+ */
 final class SecretData {
     private static final Logger LOG = LoggerFactory.getLogger(SecretData.class);
     private static final String CURRENT = "current.";
@@ -26,7 +29,10 @@ final class SecretData {
 
     private SecretData() {}
 
-    /** @param known has certificates that need not be parsed again, which is slow */
+    /**
+     * @param known the credentials of the last read. Their certificates are reused if unchanged, because parsing is
+     *     slow
+     */
     static Credentials read(Map<String, String> data, Credentials known) {
         return new Credentials(
                 credential(data, CURRENT, known),
@@ -35,7 +41,7 @@ final class SecretData {
                 text(data, REGISTERED_AT).flatMap(SecretData::time));
     }
 
-    /** Returns the data with the given credentials. Keys of others stay. */
+    /** Returns a copy of the Secret's data with the given credentials. Entries that are not the operator's are kept. */
     static Map<String, String> write(Map<String, String> data, Credentials credentials) {
         Map<String, String> written = new TreeMap<>(data);
         put(written, CURRENT, credentials.current());

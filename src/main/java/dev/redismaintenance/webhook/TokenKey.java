@@ -13,12 +13,13 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * The secret from which every operator pod derives the same token for each period of time. So a token is replaced without any agreement
- * among the pods, and it expires even while no operator runs.
+ * The secret key from which the operator derives the token in the webhook's URL path. That token proves that a caller
+ * is the API server. Every operator pod derives the same token for each period of time. So the token changes without
+ * any coordination among the pods, and it expires even while no operator runs.
  */
 record TokenKey(String hex) {
     private static final int BYTES = 32;
-    /** A key and a token have the same form. */
+    /** Matches both a key and a token, because each has 64 hexadecimal digits. */
     private static final Pattern FORM = Pattern.compile("[0-9a-f]{64}");
 
     private static final String ALGORITHM = "HmacSHA256";
@@ -33,7 +34,7 @@ record TokenKey(String hex) {
         return Optional.of(text).filter(FORM.asMatchPredicate()).map(TokenKey::new);
     }
 
-    /** Removes tokens from a text of others, such as a refusal that quotes the configuration. */
+    /** Replaces the tokens in a text from outside, such as an error message that quotes the webhook's configuration. */
     static String redact(String text) {
         return FORM.matcher(text).replaceAll("TOKEN");
     }
@@ -50,7 +51,10 @@ record TokenKey(String hex) {
         }
     }
 
-    /** Accepts the period before, which the API server may still use, and the one after, because another pod's clock may be ahead. */
+    /**
+     * Returns whether the path is the token of the present, the previous or the next period. The API server may still
+     * use the previous token, and an operator pod whose clock is ahead may already have registered the next token.
+     */
     boolean accepts(String path, Instant now, Duration period) {
         byte[] shown = path.getBytes(StandardCharsets.UTF_8);
         boolean accepted = false;

@@ -13,13 +13,14 @@ import io.vertx.core.net.PemTrustOptions;
 import java.util.Set;
 
 /**
- * Calls this pod's own webhook. A first call loads the classes of TLS, HTTP and JSON. On a saturated worker that took longer than the
- * API server waits, and a primary was evicted without a handover.
+ * Calls this pod's own webhook before the pod becomes ready. The first call is slow, because it loads the classes for
+ * TLS, HTTP and JSON. On a saturated worker, a first call took longer than the API server's timeout, and a primary was
+ * evicted without a handover.
  */
 final class WarmUp {
     static final String POD = "redis-maintenance-warm-up";
 
-    /** Each call has a handshake of its own, so that Java also compiles the arithmetic of the curves. */
+    /** Each call makes a new TLS handshake, so that the JIT also compiles the elliptic curve arithmetic. */
     private static final int CALLS = 5;
 
     private static final long TIMEOUT_MILLIS = 30_000;
@@ -33,7 +34,8 @@ final class WarmUp {
     private WarmUp() {}
 
     static Future<Void> call(Vertx vertx, String host, int port, ServerCertificate certificate, String path) {
-        // The client trusts only this pod's certificate, which names the Service and not the address.
+        // The host name is not verified, because the certificate names the Service and not this address. Instead, the
+        // client trusts only this pod's certificate.
         HttpClient client = vertx.createHttpClient(new HttpClientOptions()
                 .setSsl(true)
                 .setTrustOptions(new PemTrustOptions().addCertValue(Buffer.buffer(certificate.pem())))

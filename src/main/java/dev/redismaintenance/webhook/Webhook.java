@@ -19,8 +19,12 @@ import org.slf4j.LoggerFactory;
 /** The webhook of one operator pod: its server, and the threads that keep its credentials and configurations up to date. */
 public final class Webhook implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Webhook.class);
-    private static final String SECOND = "The second configuration of the webhook";
-    /** A hold is safe from failed calls only after this pause. The StatefulSet controller asks again at once, and kubectl after 5 s. */
+    private static final String FAIL_CLOSED_SUBJECT = "The second configuration of the webhook";
+    /**
+     * How often newly held pods are added to the fail-closed configuration. Until then, a failed call of the webhook
+     * lets such a pod stop. The interval is short, because the StatefulSet controller repeats a refused request at
+     * once, and kubectl after 5 s.
+     */
     private static final long URGENT_MILLIS = 200;
 
     private final WebhookServer server;
@@ -28,16 +32,20 @@ public final class Webhook implements AutoCloseable {
     private final CredentialLoop loop;
     private final Fabric8FailClosedConfiguration second;
     private final FailClosedLoop failClosed;
-    /** Each of the two tasks has a thread, so that a new hold does not wait for the lists that confirm the end of another. */
+    /**
+     * {@link #update} and {@link #addUrgent} each have a thread. So adding a newly held workload does not wait for the
+     * slow lists with which {@link #update} confirms that another workload is no longer held.
+     */
     private final ScheduledExecutorService threads =
             Executors.newScheduledThreadPool(2, DaemonThreads.named("webhook-objects"));
 
-    private volatile boolean secondWorks = true;
+    private volatile boolean failClosedWorks = true;
     private volatile Health health = Health.STARTING;
 
     /**
-     * @param ready whether the API server could call this pod at some time. A later problem leaves it true: the pod still answers with
-     *     what it has, and all pods would leave the Service at once.
+     * @param ready whether the API server has been able to call this pod at any time. A later problem does not reset
+     *     it, because the pod can still answer with its present credentials. Also, such a problem affects all operator
+     *     pods, so all of them would be removed from the Service at once.
      */
     public record Health(boolean ready, Optional<String> problem) {
         public static final Health STARTING = new Health(false, Optional.of("The webhook is starting."));
@@ -81,11 +89,14 @@ public final class Webhook implements AutoCloseable {
         return webhook;
     }
 
-    /** A problem of the second configuration keeps no pod unready, because a webhook that fails open is better than none. */
+    /**
+     * Updates the credentials and the fail-closed configuration. A problem with the fail-closed configuration does not
+     * keep the pod unready, because a webhook that fails open is better than no webhook.
+     */
     private void update() {
         Optional<String> ofCredentials = attempt("The credentials of the webhook", this::updateCredentials);
-        Optional<String> ofSecond = attempt(SECOND, this::updateSecond);
-        secondWorks = ofSecond.isEmpty();
+        Optional<String> ofSecond = attempt(FAIL_CLOSED_SUBJECT, this::updateFailClosed);
+        failClosedWorks = ofSecond.isEmpty();
         report(new Health(
                 health.ready() || ofCredentials.isEmpty(),
                 ofCredentials.or(
@@ -100,7 +111,7 @@ public final class Webhook implements AutoCloseable {
         }
     }
 
-    private void updateSecond() throws WebhookProblem {
+    private void updateFailClosed() throws WebhookProblem {
         if (!health.ready()) {
             second.forget();
         }
@@ -108,14 +119,17 @@ public final class Webhook implements AutoCloseable {
         second.watch();
     }
 
-    /** After a failure, the next {@link #update} tries again and reports it, so that a lasting one causes few requests. */
+    /**
+     * After a failure, this task pauses until {@link #update} has succeeded with the fail-closed configuration. That
+     * method runs less often and reports the problem, so a lasting problem causes few requests.
+     */
     private void addUrgent() {
-        if (secondWorks && attempt(SECOND, failClosed::addUrgent).isPresent()) {
-            secondWorks = false;
+        if (failClosedWorks && attempt(FAIL_CLOSED_SUBJECT, failClosed::addUrgent).isPresent()) {
+            failClosedWorks = false;
         }
     }
 
-    /** Returns the problem, if there is one. */
+    /** Runs the update, and returns the description of its problem, or empty if it has succeeded. */
     private static Optional<String> attempt(String subject, Update update) {
         try {
             update.run();

@@ -12,13 +12,15 @@ import java.net.HttpURLConnection;
 import java.util.Objects;
 import java.util.Optional;
 
-/** Makes the calls for the webhook's objects, and turns their failures into {@link WebhookProblem}s. */
+/**
+ * Calls the API server for the webhook's Secret and configurations, and turns failures into {@link WebhookProblem}s.
+ */
 final class WebhookCalls {
     static final String REINSTALL = "Install the chart or the manifests again.";
 
     private WebhookCalls() {}
 
-    /** Returns a client for an {@link ObjectWatch}. */
+    /** Returns a client that neither retries requests nor reconnects watches, as an {@link ObjectWatch} requires. */
     static KubernetesClient withoutRetries(KubernetesClient client) {
         return client.newClient(
                         new RequestConfigBuilder(client.getConfiguration().getRequestConfig())
@@ -28,7 +30,7 @@ final class WebhookCalls {
                 .adapt(KubernetesClient.class);
     }
 
-    /** The resource is generic, because the classes of its API group are left out of the build. */
+    /** Returns the configuration as a generic resource, because the build omits fabric8's classes for its API group. */
     static Resource<GenericKubernetesResource> configuration(KubernetesClient client, String name) {
         return client.genericKubernetesResources(new ResourceDefinitionContext.Builder()
                         .withGroup("admissionregistration.k8s.io")
@@ -46,7 +48,10 @@ final class WebhookCalls {
                 .path("webhooks");
     }
 
-    /** The token must not go to a webhook that calls someone else. */
+    /**
+     * Returns whether this entry of a configuration calls the operator's Service. The token must not be written into
+     * any other entry, because the API server would send the token to that other service.
+     */
     static boolean callsOperator(JsonNode webhook, WebhookSettings settings) {
         JsonNode service = webhook.path("clientConfig").path("service");
         return service.path("namespace").asText().equals(settings.namespace())
@@ -65,7 +70,7 @@ final class WebhookCalls {
         }
     }
 
-    /** Returns false after a conflict. */
+    /** Runs the write, and returns false if it has failed with a conflict. */
     static boolean write(String object, String verb, Runnable call) throws WebhookProblem {
         try {
             call.run();

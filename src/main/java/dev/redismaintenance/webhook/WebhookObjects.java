@@ -3,16 +3,16 @@ package dev.redismaintenance.webhook;
 import java.util.List;
 
 /**
- * The Secret and the ValidatingWebhookConfiguration. A write applies to the version that was read last, and returns false if someone
- * has changed the object since.
+ * Reads and writes the webhook's Secret and its ValidatingWebhookConfiguration. A write applies to the version that was
+ * read last, and returns false if somebody has changed the object since.
  */
 interface WebhookObjects {
-    /** Returns the webhooks of the configuration that call the operator's Service: at least one. */
+    /** Returns the entries of the configuration that call the operator's Service. Throws if there is no such entry. */
     List<Registration> registrations() throws WebhookProblem;
 
     Credentials credentials() throws WebhookProblem;
 
-    /** Returns whether one of the two may have changed since the last call. */
+    /** Returns whether the Secret or the configuration may have changed since the last call of this method. */
     boolean takeChange();
 
     boolean store(Credentials credentials) throws WebhookProblem;

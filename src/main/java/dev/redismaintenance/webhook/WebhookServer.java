@@ -28,7 +28,10 @@ import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Serves the webhook over HTTPS. It listens once it has a certificate, and reads a body only after the token was shown. */
+/**
+ * Serves the webhook over HTTPS. The server starts to listen once it has a certificate. It reads the body of a request
+ * only if the URL path is a valid token.
+ */
 final class WebhookServer implements CredentialLoop.Server, AutoCloseable {
     /** The API server accepts objects of up to 3 MiB, and the review of a deletion holds one pod. */
     static final int MAX_BODY_BYTES = 4 * 1024 * 1024;
@@ -37,7 +40,10 @@ final class WebhookServer implements CredentialLoop.Server, AutoCloseable {
     private static final int MAX_BUFFERED_BYTES = 2 * MAX_BODY_BYTES;
     /** The API server waits at most this long for a call. A shorter timer here could end a call that would still succeed. */
     private static final Duration LONGEST_CALL = Duration.ofSeconds(30);
-    /** The API server closes an idle connection after 90 s. Closing it first could meet a request that is under way. */
+    /**
+     * This timeout is longer than the 90 s after which the API server closes an idle connection. If the webhook closed
+     * the connection first, a request that is just being sent could fail.
+     */
     private static final int IDLE_SECONDS = 120;
 
     private static final Duration WARNING_PAUSE = Duration.ofMinutes(1);
@@ -47,7 +53,10 @@ final class WebhookServer implements CredentialLoop.Server, AutoCloseable {
     private final Reviewer reviewer;
     private final Consumer<Outcome> answered;
     private final Clock clock;
-    /** The event loop is not that of Quarkus, where an answer would wait behind the lists and watches of the Kubernetes client. */
+    /**
+     * The webhook has its own event loop. On the event loop of Quarkus, a response would wait behind the lists and
+     * watches of the Kubernetes client.
+     */
     private final Vertx vertx = Vertx.vertx(new VertxOptions()
             .setEventLoopPoolSize(1)
             .setWorkerPoolSize(1)
@@ -124,7 +133,10 @@ final class WebhookServer implements CredentialLoop.Server, AutoCloseable {
                 .listen();
     }
 
-    /** Has the server answer a few dry runs, which are not counted. It must have its certificate and credentials. */
+    /**
+     * Sends a few dry runs to this server ({@link WarmUp}), which the metrics do not count. The server must already
+     * have its certificate and credentials.
+     */
     void warmUp() throws WebhookProblem {
         String path = credentials
                 .current()
@@ -152,7 +164,7 @@ final class WebhookServer implements CredentialLoop.Server, AutoCloseable {
         }
         String path = Optional.ofNullable(request.path()).orElse("");
         if (!credentials.accepts(path, clock.instant(), settings.timing().tokenPeriod())) {
-            // The path is left out, because it may be a token that another pod accepts.
+            // The path is not logged, because it may be a token that another operator pod accepts.
             warn("the webhook refused a request without a valid token from " + request.remoteAddress());
             String message = "Only the API server may call this webhook. The path holds no valid token.";
             send(request, Answer.error(Outcome.Unauthorized, HttpURLConnection.HTTP_FORBIDDEN, message), false);
@@ -216,7 +228,8 @@ final class WebhookServer implements CredentialLoop.Server, AutoCloseable {
             request.response().end(answer.json());
             return;
         }
-        // Closing with unread data resets the connection, which can discard the answer.
+        // The connection is closed only after the whole request has arrived. Closing a socket with unread data resets
+        // the connection, which can discard the response.
         Future<Void> received = request.isEnded() ? Future.succeededFuture() : request.end();
         Future<Void> sent = request.response()
                 .putHeader(HttpHeaders.CONNECTION, HttpHeaders.CLOSE)
@@ -224,7 +237,7 @@ final class WebhookServer implements CredentialLoop.Server, AutoCloseable {
         Future.join(received, sent).onComplete(done -> request.connection().close());
     }
 
-    /** Strangers can cause these warnings, so they must not fill the log. */
+    /** Logs at most one warning a minute, because any client without a token can cause these warnings. */
     private void warn(String text) {
         Instant now = clock.instant();
         if (now.isAfter(nextWarning)) {
@@ -238,7 +251,10 @@ final class WebhookServer implements CredentialLoop.Server, AutoCloseable {
         leaving = true;
     }
 
-    /** Ends all connections, and waits for the calls under way. The policy answers those within half of the longest call. */
+    /**
+     * Closes all connections, and waits for the calls that are under way. The wait ends one second after half of the
+     * longest possible call, within which the policy answers every request that it may refuse.
+     */
     void finishCalls() {
         leave();
         Promise<Void> finished = Promise.promise();

@@ -5,10 +5,11 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The objects of the webhook, and the address of its server.
+ * The names of the webhook's Kubernetes objects, and the address of its server.
  *
- * @param namespace   the operator's own, which holds the Service and the Secret
- * @param certificate the folder with {@code tls.crt} and {@code tls.key}; without it, the operator issues its own certificate
+ * @param namespace the operator's own namespace, which holds the Service and the Secret
+ * @param certificate the folder with {@code tls.crt} and {@code tls.key}; without it, the operator issues its own
+ *     certificate
  */
 public record WebhookSettings(
         String namespace,
@@ -36,7 +37,7 @@ public record WebhookSettings(
         return service + "." + namespace + ".svc";
     }
 
-    /** Returns the name of the second ValidatingWebhookConfiguration. */
+    /** Returns the name of the ValidatingWebhookConfiguration whose entries fail closed. */
     String failClosedConfiguration() {
         return configuration + "-held";
     }
