@@ -45,7 +45,8 @@ final class ActionCalls {
         }
         Instant now = clock.instant();
         String id = UUID.randomUUID().toString();
-        // The reason changes the spec on every call, so that the operator retries a request that it gave up.
+        // The time and the task ID in the reason make every call change the spec. Only a changed spec makes the
+        // operator retry a maintenance that it has given up.
         spec.put("reason", action.apiName() + " by the REST API at " + TimeText.of(now) + ", task " + id);
         ObjectNode annotations = Json.object().put(action.annotation(), NodeAction.annotation(id, now));
         if (node.own().isEmpty()) {
@@ -72,7 +73,10 @@ final class ActionCalls {
         }
     }
 
-    /** A node whose NodeMaintenance was removed by force is still in maintenance. The mark on its pod shows that. */
+    /**
+     * Also checks the pod's maintenance label and annotation, because a node stays in maintenance if its
+     * NodeMaintenance was removed by force.
+     */
     private static boolean inMaintenance(Call call, Node node) throws RestException {
         boolean underWay = node.own()
                 .filter(m -> !MaintenanceRequest.of(m).givenUp() && !Reported.settled(m))
@@ -125,7 +129,8 @@ final class ActionCalls {
             throw RestException.conflict(
                     "leaving maintenance cannot be cancelled; to go back into it, ask for maintenance_on");
         } else {
-            // A maintenance_on that failed half-way is switched off too, because it would otherwise resume.
+            // A maintenance_on that has failed half-way is switched off too. Otherwise it would resume as soon as the
+            // cause of the failure is gone.
             ObjectNode off = ActionOptions.toSpec(Action.MAINTENANCE_OFF, Json.object(), List.of());
             String cancelled = task.finalAnnotation(ActionState.cancelled);
             call.client().patch(own, Json.object().put(action.annotation(), cancelled), off);

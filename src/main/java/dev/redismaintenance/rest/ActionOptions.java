@@ -13,7 +13,7 @@ import java.util.TreeSet;
  */
 final class ActionOptions {
     static final String SNAPSHOT_NAME = "snapshot_name";
-    /** The rladmin plugin takes numbers of up to six digits. */
+    /** The limit is the same as in the rladmin plugin, which accepts numbers of up to six digits. */
     private static final int MAX_MOVES = 999_999;
 
     private static final int MAX_ECHOED_LENGTH = 60;

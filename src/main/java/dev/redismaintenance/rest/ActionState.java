@@ -21,7 +21,10 @@ enum ActionState {
 
     private static final Set<String> QUEUED = Set.of(Reason.WaitingForTurn.name(), Reason.WaitingForLease.name());
 
-    /** Returns the state of the action in the current spec. Completed requires Ready=True for the current generation. */
+    /**
+     * Returns the state of the action that the spec currently requests. The state is completed only if the status has
+     * Ready=True for the current generation.
+     */
     static ActionState of(NodeMaintenance m) {
         Optional<Condition> ready =
                 Reported.answered(m) ? ConditionList.find(m, ConditionType.Ready) : Optional.empty();
@@ -31,7 +34,8 @@ enum ActionState {
         if (ready.get().getStatus() == ConditionStatus.True) {
             return completed;
         }
-        // The action cannot complete until the other maintenance that holds the node is ended.
+        // HeldByOthers counts as failed, because the action cannot complete until somebody ends the other maintenance
+        // of the node.
         if (Reported.is(m, ConditionType.Stalled) || ready.get().getReason().equals(Reason.HeldByOthers.name())) {
             return failed;
         }

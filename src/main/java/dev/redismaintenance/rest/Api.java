@@ -89,7 +89,10 @@ final class Api {
         });
     }
 
-    /** Returns whether the answer shows that the token is valid. An error can come before the API server has seen it. */
+    /**
+     * Returns whether the response proves that the API server has accepted the caller's token. An error response proves
+     * nothing, because the request may have failed before the token was sent to the API server.
+     */
     static boolean provesLogin(HttpServerRequest answered) {
         return answered.response().getStatusCode() == HttpURLConnection.HTTP_OK
                 && !answered.path().startsWith(OPENAPI_PATH);
@@ -116,7 +119,9 @@ final class Api {
         }
     }
 
-    /** Answers the calls that older documentation of Redis Enterprise shows for maintenance. */
+    /**
+     * Refuses the calls that older documentation of Redis Enterprise shows for maintenance, and names the right calls.
+     */
     private static JsonNode refuseNodeUpdate(Call call) throws RestException {
         throw RestException.badRequest(
                 "for maintenance, POST to /v1/nodes/{uid}/actions/maintenance_on or .../maintenance_off; "

@@ -4,10 +4,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Map;
 
 /**
- * A parsed request.
+ * A parsed request to the REST API.
  *
  * @param parameters the decoded path parameters
- * @param body       a missing node if the request has no body
+ * @param body Jackson's MissingNode if the request has no body
  */
 record Call(Cluster cluster, CallerClient client, Map<String, String> parameters, JsonNode body) {
     String parameter(String name) {

@@ -8,10 +8,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A Redis or Valkey cluster that the API serves. As in Redis Enterprise, the host name selects the cluster, and no path names it.
+ * A Redis or Valkey cluster that the API serves. As in Redis Enterprise, the host name selects the cluster, and no path
+ * names it.
  *
- * @param name         the name of its Service
- * @param statefulSets the StatefulSets of its pods, often one, or one for each shard. Their order determines the uids of the nodes
+ * @param name the name of the Service through which clients call the REST API for this cluster
+ * @param statefulSets the StatefulSets of the cluster's pods: usually a single StatefulSet, or one for each shard.
+ *     Their order determines the uids of the nodes
  */
 record Cluster(String name, String namespace, List<String> statefulSets) {
     private static final Pattern ENTRY = Pattern.compile(
@@ -39,7 +41,10 @@ record Cluster(String name, String namespace, List<String> statefulSets) {
         return new Cluster(m.group(1), m.group(2), List.of(m.group(3).split("\\+")));
     }
 
-    /** Returns the cluster whose Service the host names. A single cluster matches any host, as needed for a port-forward. */
+    /**
+     * Returns the cluster whose Service is named in the Host header. If only one cluster is configured, it matches any
+     * host, so that calls through a port-forward work.
+     */
     static Optional<Cluster> forHost(List<Cluster> all, String host) {
         String service = host.replaceFirst("[.:].*", "");
         return all.stream()
@@ -52,7 +57,7 @@ record Cluster(String name, String namespace, List<String> statefulSets) {
         return statefulSets.size() == 1 ? statefulSets.get(0) : name;
     }
 
-    /** Returns the pod name for a node's uid or pod name. */
+    /** Returns the name of the pod that the ID refers to. The ID is either a node's uid or the name of its pod. */
     Optional<String> pod(String id) {
         if (!UID.matcher(id).matches()) {
             return Optional.of(id).filter(pod -> uid(pod).isPresent());

@@ -23,9 +23,9 @@ final class ClusterCalls {
 
     private final ClusterReader reader;
 
-    /** A pod, its member of the cluster, and the maintenance that holds it. */
+    /** A pod, the Redis node that runs in it, and the NodeMaintenance that keeps the pod in maintenance. */
     private record NodeView(int uid, PodFacts pod, Optional<Member> member, Optional<NodeMaintenance> maintenance) {
-        /** Returns whether the maintenance is Ready, so that the worker may go down. */
+        /** Returns whether the pod's maintenance is Ready, which means that the pod may stop. */
         boolean released() {
             return maintenance.filter(Reported::settled).isPresent();
         }
@@ -49,7 +49,7 @@ final class ClusterCalls {
         this.reader = reader;
     }
 
-    /** Checks the caller's permissions, then reads the cluster with those of the operator. */
+    /** Checks the caller's permissions, and then reads the cluster with the operator's own permissions. */
     private ClusterState observe(Call call) throws RestException {
         List<NodeMaintenance> all = call.client().maintenances();
         call.client().requireListPods();
@@ -192,7 +192,9 @@ final class ClusterCalls {
         return json;
     }
 
-    /** Reports the result by the status code alone, which load balancers and scripts read. */
+    /**
+     * Answers 200 if the database is available, and 503 if not. Load balancers and scripts read only the status code.
+     */
     JsonNode availability(Call call) throws RestException {
         if (!database(call).path("status").asText().equals("active")) {
             throw new RestException(

@@ -18,7 +18,7 @@ final class Json {
 
     private Json() {}
 
-    /** Returns a missing node for a blank text. */
+    /** Returns Jackson's MissingNode for a blank text. */
     static JsonNode parse(String text) throws JsonProcessingException {
         return MAPPER.readTree(text);
     }

@@ -4,7 +4,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.redismaintenance.kubernetes.ExtraMetadata;
 
-/** Adds the user's labels and annotations to each NodeMaintenance that the REST API creates. Its callers have no way to set any. */
+/**
+ * Adds the configured labels and annotations ({@link ExtraMetadata}) to each NodeMaintenance that the REST API creates.
+ * Callers of the REST API cannot set labels or annotations themselves.
+ */
 record LabellingApiServer(ApiServer server, ExtraMetadata extra) implements ApiServer {
     @Override
     public JsonNode call(Caller caller, String method, String path, JsonNode body) throws RestException {

@@ -10,12 +10,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A node and the NodeMaintenances of its pod.
+ * A Redis node and the NodeMaintenances of its pod.
  *
- * @param own       the one that this API creates and changes, shared with the rladmin plugin
- * @param shown     the one whose actions the API reports: {@code own}, or else the first that another client created
- * @param otherName the name of one that another client created and that holds the pod; for a whole worker, the name of the parent
- * @param stalledEnd the name of one that another client created, and that cannot end
+ * @param own the NodeMaintenance that the REST API creates and changes. The rladmin plugin uses the same resource
+ * @param shown the NodeMaintenance whose actions the REST API reports: {@code own}, or else the first that another
+ *     client has created
+ * @param otherName the name of another client's NodeMaintenance that keeps the pod in maintenance. If that resource
+ *     belongs to the maintenance of a whole worker, this is the name of the worker's NodeMaintenance
+ * @param stalledEnd the name of another client's NodeMaintenance that is stalled while it returns the pod to service
  */
 record Node(
         int uid,
@@ -47,7 +49,7 @@ record Node(
 
     /** Returns the node that the path names. Its pod must exist or have a NodeMaintenance. */
     static Node fromPath(Call call) throws RestException {
-        // This call comes first, because it checks that the caller may learn anything about the node.
+        // This list comes first, because it is also the check that the caller may learn anything about the node.
         List<NodeMaintenance> all = call.client().maintenances();
         RestException unknown =
                 RestException.notFound("node_not_exist", "there is no such node; /v1/nodes has their uids");

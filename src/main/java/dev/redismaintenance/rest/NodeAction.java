@@ -16,13 +16,15 @@ import java.util.UUID;
 import java.util.regex.Pattern;
 
 /**
- * An action on a node, derived from its NodeMaintenance. An annotation for each action stores the rest, so that every operator pod gives
- * the same answer. Its value is {@code ID TIME}, or {@code ID TIME STATE} once the action was cancelled or the other action followed.
+ * A maintenance_on or maintenance_off action on a node, derived from the node's NodeMaintenance. The ID and the time of
+ * each action are stored in an annotation of that resource, so that every operator pod gives the same answer. The
+ * annotation's value is {@code ID TIME}. It becomes {@code ID TIME STATE} once the action is cancelled or the opposite
+ * action follows.
  *
- * @param id      the task_id and action_uid of Redis Enterprise
- * @param percent the progress of the data that leaves the node or returns to it
+ * @param id the task_id and action_uid of Redis Enterprise
+ * @param percent the progress of moving the data away from the node, or back to it
  * @param message the message of the Ready condition
- * @param reason  the reason of the Ready condition
+ * @param reason the reason of the Ready condition
  */
 record NodeAction(
         Action action,
@@ -34,7 +36,10 @@ record NodeAction(
         String message,
         String reason) {
     private static final int COMPLETE_PERCENT = 100;
-    /** Matches advice for users who edit the resource. A REST client repeats its call instead. */
+    /**
+     * Matches the advice to retry by editing the NodeMaintenance. The advice is replaced in messages, because a REST
+     * client retries by repeating its call.
+     */
     private static final Pattern RETRY_ADVICE = Pattern.compile("\\. To try again, change this NodeMaintenance.*");
 
     /** Returns the annotation value for a new request. */

@@ -14,7 +14,10 @@ final class RequestDeadline {
     private final Vertx vertx;
     private final HttpConnection connection;
     private OptionalLong timer = OptionalLong.empty();
-    /** The requests that have arrived whole, less those that are answered. An answer can come first, as for a missing Host header. */
+    /**
+     * The number of completely received requests, minus the number of responses. It can be negative, because the server
+     * may respond before the request is complete, for example if the Host header is missing.
+     */
     private int unanswered;
 
     private boolean closed;
@@ -24,7 +27,7 @@ final class RequestDeadline {
         this.connection = connection;
     }
 
-    /** Starts the time, unless it runs already. */
+    /** Starts the timer that closes the connection, unless the timer is already running. */
     synchronized void start() {
         if (timer.isEmpty() && !closed) {
             timer = OptionalLong.of(vertx.setTimer(MILLIS, id -> connection.close()));
@@ -42,7 +45,7 @@ final class RequestDeadline {
         if (--unanswered <= 0 && !loggedIn) {
             start();
         } else if (unanswered < 0) {
-            // the answer came first, so received() will not stop the timer
+            // The response was sent before the request was complete, so received() will not stop the timer.
             stop();
         }
     }

@@ -69,7 +69,7 @@ public final class RestServer implements AutoCloseable {
         this(vertx, kubernetes, overview, settings, ExtraMetadata.NONE);
     }
 
-    /** @param extra is put on each NodeMaintenance that a caller creates */
+    /** @param extra the labels and annotations for each NodeMaintenance that a caller creates */
     public RestServer(
             Vertx vertx, Config kubernetes, ClusterOverview overview, Settings settings, ExtraMetadata extra) {
         this(
@@ -149,7 +149,8 @@ public final class RestServer implements AutoCloseable {
         router.route().handler(BodyHandler.create(false).setBodyLimit(MAX_BODY_BYTES));
         router.route().handler(this::continueOnWorker).failureHandler(RestServer::sendFailure);
         api.addRoutes(router);
-        // A path that cannot be decoded skips the failure handler.
+        // An error handler is needed too, because the router does not call the failure handler for a path that it
+        // cannot decode.
         return router.errorHandler(RestException.BAD_REQUEST, RestServer::sendMalformed);
     }
 
@@ -178,7 +179,10 @@ public final class RestServer implements AutoCloseable {
         router.handle(request);
     }
 
-    /** Runs the remaining handlers on a worker thread. The router's {@code blockingHandler} has no limit for its queue. */
+    /**
+     * Runs the remaining handlers in this server's own thread pool, whose queue is bounded. The router's
+     * {@code blockingHandler} is not used, because its queue has no limit.
+     */
     private void continueOnWorker(RoutingContext context) {
         try {
             workers.execute(context::next);
@@ -192,7 +196,7 @@ public final class RestServer implements AutoCloseable {
     private static void sendFailure(RoutingContext context) {
         HttpServerRequest request = context.request();
         if (context.statusCode() == RestException.TOO_LARGE) {
-            // The client need not send the rest of the body.
+            // Closing the connection tells the client that it need not send the rest of the body.
             context.response().putHeader(HttpHeaders.CONNECTION, HttpHeaders.CLOSE);
             String message = "a request has at most " + MAX_BODY_BYTES + " bytes";
             new RestException(RestException.TOO_LARGE, "too_large", message).send(context);

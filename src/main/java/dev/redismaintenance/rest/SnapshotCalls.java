@@ -15,8 +15,9 @@ import java.util.UUID;
 import java.util.regex.Pattern;
 
 /**
- * The endpoints for snapshots of a node. A snapshot name is unique per node in Redis Enterprise. A ConfigMap name is unique per namespace
- * and has no underscore. So nightly_1 of pod cache-0 is stored as cache-0.nightly.1, as the rladmin plugin does too.
+ * The endpoints for the snapshots of a node. In Redis Enterprise, a snapshot's name is unique per node. Here a snapshot
+ * is a ConfigMap, whose name must be unique in the namespace and cannot contain an underscore. So the snapshot
+ * nightly_1 of the pod cache-0 is stored as cache-0.nightly.1. The rladmin plugin uses the same names.
  */
 final class SnapshotCalls {
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9]([A-Za-z0-9_-]*[A-Za-z0-9])?");
