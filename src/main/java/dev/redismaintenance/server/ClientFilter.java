@@ -2,14 +2,17 @@ package dev.redismaintenance.server;
 
 import java.util.List;
 
-/** Selects connections of a server. Those of its replicas and to its primary are never among them. */
+/** Selects client connections of a Redis server. Replication links are never selected. */
 public sealed interface ClientFilter {
     record All() implements ClientFilter {}
 
-    /** The server has to format only these lines, which makes this filter cheap. */
+    /** Selects the Pub/Sub connections. This filter is cheap, because the server lists only those connections. */
     record Subscribers() implements ClientFilter {}
 
-    /** Selects the connections whose last command is one that the server has rejected before, as it does with every redirection. */
+    /**
+     * Selects the connections whose last command has {@code rejected_calls} in {@code INFO commandstats}. The server
+     * counts every redirection there, so the result includes the clients that are being redirected.
+     */
     record RejectedCommand() implements ClientFilter {}
 
     record ById(List<Long> ids) implements ClientFilter {

@@ -3,10 +3,11 @@ package dev.redismaintenance.server;
 import java.util.Optional;
 
 /**
- * The only pod that may receive a password, or see a client certificate. Probes and slot migrations keep an endpoint for minutes, and
- * Kubernetes gives the address of a deleted pod to another one, so this is asked before each login.
+ * Checks before each login that an address still belongs to the pod that may receive the password and the client
+ * certificate. Probes and slot migrations use the same address for minutes, and Kubernetes may meanwhile give the IP of
+ * a deleted pod to another pod.
  */
 public interface PasswordRecipient {
-    /** Returns why the password must not be sent to this host, or empty if it is still the pod's. */
+    /** Returns why the password must not be sent to this host, or empty if the host is still the address of the pod. */
     Optional<String> objection(String host);
 }

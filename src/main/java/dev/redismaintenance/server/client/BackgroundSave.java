@@ -19,15 +19,18 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * One {@code BGSAVE} after slots have moved. Their keys were in the file of the source. Until its next save point, the target would
- * restart as their owner without them.
+ * Runs one {@code BGSAVE} on the target of a slot migration. The moved keys were saved only in the RDB file of the
+ * source. If the target restarted before its next save point, it would own the slots but lack their keys.
  */
 final class BackgroundSave {
     private static final Command SAVE = Command.of("BGSAVE");
     private static final Duration LONGEST = Duration.ofMinutes(5);
     private static final Duration POLL = Duration.ofMillis(50);
 
-    /** A server has one child process at a time ({@code bgsaveCommand}). */
+    /**
+     * The errors of {@code BGSAVE} while another child process runs. A server has only one child process at a time
+     * ({@code bgsaveCommand}).
+     */
     private static final List<String> BUSY =
             List.of("ERR Background save already in progress", "ERR Another child process is active");
 
@@ -40,7 +43,10 @@ final class BackgroundSave {
         this.listener = listener;
     }
 
-    /** Returns false for a server that appends each write, or whose owner wants no saves. Throws if a save is due but not possible. */
+    /**
+     * Returns whether the server needs a save. It needs none if it uses an append-only file, or has no save points.
+     * Throws if a save is needed, but the permission or the memory for the fork is missing.
+     */
     static boolean isDue(Endpoint server, NodeReport report, Predicate<NodeReport> roomToFork) throws ServerException {
         if (report.setting(Setting.SAVE).orElse("").isEmpty()
                 || report.setting(Setting.APPEND_ONLY).orElse("").equals("yes")) {
@@ -57,7 +63,7 @@ final class BackgroundSave {
     }
 
     void run() throws ServerException {
-        // a save that is running began before the last keys arrived
+        // A save that is already running does not suffice, because it began before the last keys arrived.
         while (!begin()) {
             if (listener.stopped()) {
                 throw new ServerException(Kind.Refused, line.server() + " was busy with another child process");

@@ -17,9 +17,15 @@ import java.util.stream.Stream;
 
 /** Lists and closes the connections of a server's clients. */
 final class ClientCommands {
-    /** A server formats this many lines in about 2 ms (measured), and serves its other clients between two pages. */
+    /**
+     * The number of IDs in one {@code CLIENT LIST ID}. A server lists this many connections in about 2 ms (measured),
+     * and serves its other clients between two such commands.
+     */
     private static final int PAGE = 500;
-    /** Each {@code CLIENT KILL ID} walks all connections: 0.3 to 0.7 ms with 10,000 (measured). */
+    /**
+     * The number of {@code CLIENT KILL ID} commands in one pipeline. It is small, because each command scans all
+     * connections, which takes 0.3 to 0.7 ms with 10,000 connections (measured).
+     */
     private static final int KILLS_AT_ONCE = 10;
 
     private static final String LIST = "CLIENT LIST";
@@ -44,7 +50,7 @@ final class ClientCommands {
                 .toList();
     }
 
-    /** Returns how many of the connections still existed. */
+    /** Closes the connections with these IDs, and returns how many of them still existed. */
     static long close(Line line, List<Long> ids) throws ServerException {
         long closed = 0;
         for (List<Long> page : pages(ids, KILLS_AT_ONCE)) {
@@ -57,7 +63,10 @@ final class ClientCommands {
         return closed;
     }
 
-    /** The commands of modules keep the case in which they were registered. */
+    /**
+     * Returns the commands that the server has ever rejected. The names are converted to lower case, because the
+     * commands of modules keep the case in which they were registered.
+     */
     private static Set<String> rejectedCommands(Line line) throws ServerException {
         return REJECTED.matcher(Answers.text(line, "INFO", line.ask("INFO", "commandstats")))
                 .results()

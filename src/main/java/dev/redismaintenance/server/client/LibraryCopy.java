@@ -9,13 +9,16 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/** Copies a function library from one server to another. The code stays bytes, because Lua does not require UTF-8. */
+/**
+ * Copies a function library from one server to another. The code is copied as bytes, because Lua code need not be valid
+ * UTF-8.
+ */
 final class LibraryCopy {
     private static final String LIST = "FUNCTION LIST";
 
     private LibraryCopy() {}
 
-    /** Does nothing if the source no longer has the library, or if the target has one of that name. */
+    /** Does nothing if the source no longer has the library, or if the target has a library of that name. */
     static void copy(Line source, Line target, String name) throws ServerException {
         Optional<byte[]> code = code(source, name);
         if (code.isEmpty()) {
@@ -28,7 +31,10 @@ final class LibraryCopy {
         }
     }
 
-    /** {@code LIBRARYNAME} ignores case, but names that differ only in case are different libraries. */
+    /**
+     * Compares the name again, because {@code LIBRARYNAME} ignores case, while names that differ only in case are
+     * different libraries.
+     */
     private static Optional<byte[]> code(Line source, String name) throws ServerException {
         for (Object library :
                 Answers.list(source, LIST, source.ask("FUNCTION", "LIST", "LIBRARYNAME", name, "WITHCODE"))) {

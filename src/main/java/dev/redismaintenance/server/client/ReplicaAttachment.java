@@ -18,25 +18,29 @@ import java.util.stream.Stream;
 /**
  * Makes a node the replica of a primary.
  *
- * <p>A replica that gets {@code CLUSTER REPLICATE} for another shard may stand for election before its copy is complete. If the new primary
- * fails meanwhile, the replica wins without the keys of the shard (measured on Redis 7.0 to Valkey 9.1). So such a replica becomes an empty
- * primary first. It then cannot be elected before it has been in sync.
+ * <p>A replica that gets {@code CLUSTER REPLICATE} for another shard may stand for election before its copy is
+ * complete. If the new primary fails meanwhile, the replica wins without the keys of the shard (measured on Redis 7.0
+ * to Valkey 9.1). So this class first turns such a replica into an empty primary. A former primary cannot be elected
+ * before it has been in sync with its new primary.
  */
 final class ReplicaAttachment {
     static final Command RELEASE = Command.of("CLUSTER", "REPLICATE", "NO", "ONE");
     static final Command RESET = Command.of("CLUSTER", "RESET", "SOFT");
 
-    /** A handshake begins with the next run of clusterCron, which is 100 ms away at most. */
+    /**
+     * The pause between attempts of {@code CLUSTER REPLICATE} after a reset. The node has to learn its new primary in a
+     * handshake first, which begins with the next run of clusterCron, within 100 ms.
+     */
     private static final Duration PAUSE = Duration.ofMillis(50);
 
     private static final int ATTEMPTS = 40;
 
     private ReplicaAttachment() {}
 
-    /** Returns the answer to the last command, which is {@link #replicate}. */
+    /** Attaches the node to the primary, and returns the reply to the final {@code CLUSTER REPLICATE}. */
     static Reply attach(Exchange exchange, Endpoint node, List<NodeRow> rows, NodeId primary) throws ServerException {
         List<Command> replicate = List.of(replicate(primary));
-        boolean wasReset = needsDetaching(exchange, node, rows, primary) && !release(exchange, node);
+        boolean wasReset = needsDetaching(exchange, node, rows, primary) && !detach(exchange, node);
         if (wasReset) {
             reset(exchange, node, rows);
         }
@@ -59,9 +63,10 @@ final class ReplicaAttachment {
     }
 
     /**
-     * A replica keeps its keys if its primary has no slots, because the target has then taken over the same shard.
+     * Returns whether the node must become an empty primary before it is attached to the target. A replica with keys is
+     * not emptied if its present primary has no slots, because the target has then taken over that same shard.
      *
-     * @throws ServerException if the replica may have the last keys of its shard
+     * @throws ServerException if the replica may have the last copy of its shard's keys
      */
     private static boolean needsDetaching(Exchange exchange, Endpoint node, List<NodeRow> rows, NodeId target)
             throws ServerException {
@@ -104,14 +109,18 @@ final class ReplicaAttachment {
         return !row.myself() && row.linkUp() && !row.failing() && !row.handshake() && !row.addressUnknown();
     }
 
-    /** Returns false unless the server has this command, with which it stays a member: Valkey 9. */
-    private static boolean release(Exchange exchange, Endpoint node) throws ServerException {
+    /**
+     * Turns the replica into an empty primary with {@code CLUSTER REPLICATE NO ONE}, which keeps it a member of the
+     * cluster. Returns false if the server refuses that command, which only Valkey 9 has.
+     */
+    private static boolean detach(Exchange exchange, Endpoint node) throws ServerException {
         return !(exchange.with(node, List.of(RELEASE)).getFirst() instanceof Reply.Failure);
     }
 
     /**
-     * The commands travel together, so the node stays a member
-     * also if the operator is killed. The first MEET, with a node that is known already, only tests the permission.
+     * Turns the replica into an empty primary with {@code CLUSTER RESET SOFT}, which makes it forget all other nodes.
+     * The reset and a {@code CLUSTER MEET} for each connected node are sent in one pipeline, so the node rejoins the
+     * cluster even if the operator is killed. Before that, one MEET with an already known node tests the permission.
      */
     private static void reset(Exchange exchange, Endpoint node, List<NodeRow> rows) throws ServerException {
         List<Command> meetings = rows.stream()

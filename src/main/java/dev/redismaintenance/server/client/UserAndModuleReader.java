@@ -18,7 +18,7 @@ final class UserAndModuleReader {
     /** No value in a line of {@code CLIENT LIST} can contain a space. */
     private static final Pattern USER = Pattern.compile(" user=([^ \\r\\n]+)");
 
-    /** The connections of replicas and to the primary are not the application's. */
+    /** The types of the application's connections. Replication links have other types. */
     private static final List<String> CLIENT_TYPES = List.of("normal", "pubsub");
 
     private UserAndModuleReader() {}
@@ -29,7 +29,10 @@ final class UserAndModuleReader {
                 asked.modules().isEmpty() ? Set.of() : called(line, asked.modules()));
     }
 
-    /** Redis cannot filter the list by user (measured, 7.0 and 8.8). */
+    /**
+     * Lists all clients and filters them here, because Redis cannot filter {@code CLIENT LIST} by user (measured, 7.0
+     * and 8.8).
+     */
     private static Set<String> connected(Line line, Set<String> users) throws ServerException {
         Set<String> connected = new HashSet<>();
         for (String type : CLIENT_TYPES) {
@@ -45,7 +48,8 @@ final class UserAndModuleReader {
 
     private static Set<String> called(Line line, Set<String> modules) throws ServerException {
         String statistics = Answers.text(line, "INFO", line.ask("INFO", "commandstats"));
-        // the commands of modules keep the case in which they were registered
+        // Names are compared in lower case, because the commands of modules keep the case in which they were
+        // registered.
         InfoText calls = InfoText.parse(statistics.toLowerCase(Locale.ROOT));
         Set<String> called = new HashSet<>();
         for (String module : modules) {

@@ -8,11 +8,15 @@ import java.util.List;
 import redis.clients.jedis.util.JedisClusterCRC16;
 
 /**
- * A key on the target which says that the other keys of its slot are {@link Leftovers}. The name contains the source, so that a marker
- * which another tool has kept says nothing about a migration from another node.
+ * A marker key on the target of a migration. It says that the other keys of its slot are stale {@link Leftovers} that
+ * are being deleted. The key's name contains the ID of the source node. If another tool leaves the marker in place, the
+ * marker therefore does not apply to a later migration from another source.
  */
 record DeletionMarker(String name) {
-    /** The payload is a DUMP of the string "10" in RDB version 9, which all supported servers read. Migrations may RESTORE, but not SET. */
+    /**
+     * The marker's value: a DUMP of the string "10" in RDB version 9, which all supported servers read. The marker is
+     * written with RESTORE, because the ACL permissions for a migration include RESTORE but not SET.
+     */
     private static final String PAYLOAD = "00c00a0900be6d06895a28000a";
 
     static DeletionMarker of(int slot, NodeId source) {
@@ -32,7 +36,7 @@ record DeletionMarker(String name) {
         return Arrays.equals(key, key());
     }
 
-    /** Returns the commands that store it in a slot that is IMPORTING. */
+    /** Returns the commands that store the marker. The slot must be IMPORTING. */
     List<byte[][]> store() {
         byte[][] restore = {
             Line.bytes("RESTORE"), key(), Line.bytes("0"), HexFormat.of().parseHex(PAYLOAD), Line.bytes("REPLACE")

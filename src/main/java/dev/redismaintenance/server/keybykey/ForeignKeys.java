@@ -18,14 +18,16 @@ import java.util.Map;
 import java.util.function.IntFunction;
 
 /**
- * Reads the keys that a primary holds in slots that it does not own. They are left by an interrupted migration, or are the only copy of a
- * slot without an owner.
+ * Reads the keys that a primary holds in slots that it does not own. Such keys are left by an interrupted migration, or
+ * are the only copy of a slot without an owner.
  *
- * <p>Redis 8.4 and later hides these keys unless the slot is IMPORTING ({@code clusterCanAccessKeysInSlot}; measured, 8.6 and 8.8). So such
- * a slot is opened, read and closed in one small write, and a killed operator cannot leave it open. Other servers are read directly.
+ * <p>Redis 8.4 and later hides these keys unless the slot is IMPORTING ({@code clusterCanAccessKeysInSlot}; measured,
+ * 8.6 and 8.8). On those servers, this class sets the slot to IMPORTING, reads it, and sets it to STABLE again. The
+ * three commands are sent in one small write to the socket, so that a killed operator cannot leave the slot IMPORTING.
+ * Other servers are read directly.
  */
 public final class ForeignKeys {
-    /** The commands for this many slots fit into one write. */
+    /** The commands for this many slots fit into one write to the socket. */
     private static final int SLOTS_PER_WRITE = 30;
 
     private final Line line;
@@ -36,7 +38,10 @@ public final class ForeignKeys {
         this.hidden = hidden;
     }
 
-    /** A server hides the keys if it has {@code CLUSTER MIGRATION}. A permission error also shows that it has the command. */
+    /**
+     * Creates a reader for this server. The servers that hide the keys are those with the command
+     * {@code CLUSTER MIGRATION}. A permission error also proves that the server has that command.
+     */
     public static ForeignKeys at(Line line) throws ServerException {
         Reply reply = Reply.of(line.ask(WayAnswers.OF_REDIS.words().toArray(String[]::new)));
         return new ForeignKeys(line, !(reply instanceof Reply.Failure failure && failure.unknownCommand()));
@@ -61,7 +66,10 @@ public final class ForeignKeys {
         return Answers.keys(line, SlotCommands.KEYS, answers.get(0));
     }
 
-    /** Returns the slots whose keys the server hides. Slots that are open already are left out, so that they stay open. */
+    /**
+     * Returns the slots whose keys the server hides. Slots that are already IMPORTING or MIGRATING are omitted, because
+     * reading a hidden slot ends by setting it to STABLE.
+     */
     private SlotRanges hiddenSlots(SlotRanges slots) throws ServerException {
         if (!hidden) {
             return SlotRanges.NONE;
@@ -70,7 +78,10 @@ public final class ForeignKeys {
         return slots.minus(own.slots()).minus(Owners.openSlots(own));
     }
 
-    /** Sends the command for each slot between IMPORTING and STABLE, and returns its answers. */
+    /**
+     * Sets each slot to IMPORTING, sends the command for it, and sets it to STABLE again. Returns the command's
+     * answers.
+     */
     private List<Object> whileOpen(List<Integer> slots, IntFunction<byte[][]> command) throws ServerException {
         // IMPORTING needs a source, and any other primary will do
         NodeRow other = Answers.nodes(line).stream()

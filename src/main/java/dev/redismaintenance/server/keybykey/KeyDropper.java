@@ -9,8 +9,9 @@ import java.util.List;
 import redis.clients.jedis.exceptions.JedisDataException;
 
 /**
- * Deletes the keys of open slots at the source, if the target has no room for them and their loss is allowed. Clients find a key until it
- * is deleted, and are then redirected to the target. So they get cache misses, but no errors.
+ * Deletes the keys of MIGRATING slots at the source instead of moving them. That is done if the target has no room for
+ * the keys and the user allows their loss. Clients find a key at the source until it is deleted, and are then
+ * redirected to the target. So clients get cache misses, but no errors.
  */
 final class KeyDropper {
     /** Listing or unlinking this many keys blocks the source for less than a millisecond, because another thread frees their memory. */
@@ -41,7 +42,10 @@ final class KeyDropper {
         return Answers.keys(source, SlotCommands.KEYS, source.ask(SlotCommands.keys(slot, BATCH)));
     }
 
-    /** For a missing key of an open slot, the source answers with an ASK redirection. */
+    /**
+     * Returns whether the key has expired since it was listed. For a missing key of a MIGRATING slot, the source
+     * answers with an ASK redirection.
+     */
     private static boolean hasExpired(Object answer) {
         return answer instanceof JedisDataException error
                 && String.valueOf(error.getMessage()).startsWith("ASK ");

@@ -16,12 +16,12 @@ import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Keeps a move from running ahead of the target's replicas. {@code MIGRATE} deletes a key as soon as the target has it, so a failover of
- * the target loses every moved key that its replica lacks, however old. Valkey waits for its replicas in each {@code SETSLOT}; Redis does
- * not.
+ * Makes a slot migration wait until the target's replicas have the moved keys. {@code MIGRATE} deletes a key at the
+ * source as soon as the target has it. So a failover of the target loses every moved key that its replica lacks,
+ * however long ago that key was written. Valkey waits for its replicas in each {@code SETSLOT}, but Redis does not.
  *
- * <p>The replicas are asked themselves, because they report to their primary only once a second, and {@code WAIT} covers only the writes
- * of its own connection.
+ * <p>This class asks the replicas directly for their offsets. They report to their primary only once a second, and
+ * {@code WAIT} covers only the writes of its own connection.
  */
 final class TargetReplicas implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(5);
@@ -51,7 +51,10 @@ final class TargetReplicas implements AutoCloseable {
         }
     }
 
-    /** Waits until the replicas have all that the target has now. Returns the reason to pause the move if one of them stays behind. */
+    /**
+     * Waits until the replicas have reached the target's present replication offset. If a replica still lags after
+     * {@link #PATIENCE}, returns the error with which the migration pauses.
+     */
     Optional<ServerException> awaitCopy() throws ServerException {
         if (replicas.isEmpty()) {
             return Optional.empty();

@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 
 /** Reads the answer to {@code CLIENT LIST}. The servers allow no space or line break in a value, so no client can forge a field. */
 public final class ClientListText {
-    /** The servers set no limit to a name. */
+    /** Names are cut to this length, because the servers let a client choose a name of any length. */
     private static final int LONGEST_NAME = 64;
 
     private static final Pattern UNPRINTABLE = Pattern.compile("[^!-~]");
@@ -44,7 +44,7 @@ public final class ClientListText {
         return field(line, "ssub").isEmpty() ? 0 : (int) number(line, "ssub");
     }
 
-    /** An IPv6 address stands in brackets. */
+    /** Removes the port, and the brackets around an IPv6 address. */
     private static String host(String address) {
         return address.substring(0, Math.max(0, address.lastIndexOf(':')))
                 .replace("[", "")
@@ -65,7 +65,9 @@ public final class ClientListText {
         }
     }
 
-    /** Redis 7.0 has no {@code lib-name} and {@code lib-ver}. */
+    /**
+     * Returns an empty text for a missing field. For example, Redis 7.0 has no {@code lib-name} and {@code lib-ver}.
+     */
     private static String field(String line, String key) {
         int at = line.indexOf(" " + key + "=");
         if (at < 0) {

@@ -12,7 +12,10 @@ import java.util.function.Function;
  */
 final class ParsedLineCache {
     private static final int BUCKETS = 1 << 12;
-    /** A bucket has room for colliding ids, and for different lines about one node: its own, and those of servers that have lost it. */
+    /**
+     * A bucket has room for colliding node IDs, and for different lines about the same node. The line differs on the
+     * node itself, and on servers that have lost their link to the node.
+     */
     private static final int BUCKET_SIZE = 4;
     /** The fields before the times: id, address, flags and primary. */
     private static final int HEAD_FIELDS = 4;

@@ -16,8 +16,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The commands that make a {@link Profile}, in two rounds. The first asks for the permissions, because a server would add each refused
- * command to its ACL LOG. The second reads what is permitted, or tries it if the user may not ask.
+ * Builds the commands that read a server's {@link Profile}, and parses their replies. The commands are sent in two
+ * rounds. The first round tests the operator's permissions with {@code ACL DRYRUN}, because the server would add each
+ * refused command to its ACL LOG. The second round sends the permitted commands. If the operator may not use
+ * {@code ACL DRYRUN}, the second round simply tries the commands.
  */
 public final class ProfileQuestions {
     private static final Command USERS = Command.of("ACL", "USERS");
@@ -40,7 +42,9 @@ public final class ProfileQuestions {
     private final Optional<Command> libraries;
     private final List<Reply> secondReplies;
 
-    /** @param replies to {@link #first}, followed by those to {@link #second} once they are there */
+    /**
+     * @param replies the replies to {@link #first}, followed by the replies to {@link #second} if those have arrived
+     */
     public ProfileQuestions(List<Reply> replies) {
         List<Reply> own = replies.subList(ReportQuestions.COMMANDS.size(), replies.size());
         this.infoText = textOrNothing(replies.get(ReportQuestions.INFO));
@@ -62,7 +66,10 @@ public final class ProfileQuestions {
         return reply.equals(new Reply.Text("OK"));
     }
 
-    /** The code can be large, and is only compared before an empty primary is lent. */
+    /**
+     * Asks for the code of the function libraries only if the cluster has a primary without slots. The code can be
+     * large, and is only compared before the operator borrows such a primary as a spare node.
+     */
     private static Command listOfLibraries(String nodes) {
         return EMPTY_PRIMARY.matcher(nodes).find() ? LibrariesText.WITH_CODE : LibrariesText.NAMES;
     }
@@ -110,7 +117,8 @@ public final class ProfileQuestions {
     }
 
     private static ClientActivity clients(InfoText info) {
-        // Redis stops counting by kind once scripts have made up too many kinds of errors (afterErrorReply)
+        // Redis stops counting errors by their code once scripts have produced too many different codes
+        // (afterErrorReply). The total of all errors is used instead.
         long redirections = info.field("errorstat_ERRORSTATS_DISABLED").isPresent()
                 ? info.number("total_error_replies").orElse(0L)
                 : errors(info, "MOVED") + errors(info, "CLUSTERDOWN");
@@ -129,7 +137,10 @@ public final class ProfileQuestions {
                 .orElse(0L);
     }
 
-    /** All modules share one field name, so {@link InfoText} has only the last of them. */
+    /**
+     * Parses the lines of INFO directly. All modules have the same field name there, so {@link InfoText} keeps only the
+     * last module.
+     */
     private Set<String> modules() {
         return infoText.lines()
                 .filter(line -> line.startsWith(MODULE))

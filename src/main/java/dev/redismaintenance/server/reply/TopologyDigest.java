@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.UUID;
 import java.util.stream.Collectors;
 
-/** A hash of a server's view of the cluster, its replication links and its maintenance settings. It stays the same in an idle cluster. */
+/**
+ * Computes a hash of a server's view of the cluster, its replication links, and the settings that a maintenance
+ * changes. The hash stays the same as long as none of these changes.
+ */
 public final class TopologyDigest {
     public static final List<Command> COMMANDS = List.of(
             Command.of("CLUSTER", "NODES"),

@@ -14,13 +14,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A target of an older version, which refuses the source's keys ("DUMP payload version or checksum are wrong"). Another tool or an earlier
- * version of this operator may have opened a slot anyway. That slot would stay open for ever, and clients that write to it would get
- * TRYAGAIN. It is closed again if none of its keys has moved:
+ * Undoes a migration whose target runs an older version and cannot read the source's keys ("DUMP payload version or
+ * checksum are wrong"). Another tool or an earlier version of this operator may have set a slot to MIGRATING and
+ * IMPORTING anyway. That slot would stay open for ever, and clients that write to it would get TRYAGAIN. This class
+ * closes the slot again if none of its keys has moved:
+ *
  * <ol>
  * <li>The source gets {@code STABLE} first, and stops redirecting clients.</li>
- * <li>The target counts its keys and gets {@code STABLE} in one write, so that no client comes in between. If a client that was redirected
- * earlier has written a key there, the slot is opened again, and a person has to decide.</li>
+ * <li>The target counts its keys and gets {@code STABLE} in one pipeline, so that no client comes in between. If a
+ *     client that was redirected earlier has written a key there, the slot is opened again, and a person has to
+ *     decide.</li>
  * </ol>
  */
 public record IncompatibleTarget(Transfer transfer, Line source, Line target, String why) {

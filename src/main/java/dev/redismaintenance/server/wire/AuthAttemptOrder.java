@@ -6,8 +6,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Remembers which servers accept the password only without its surrounding white space. That form is then tried first, because a server
- * counts and logs every failed login, which can raise alerts. The password itself is not kept.
+ * Remembers which servers accept the password only without its surrounding white space. For those servers, the stripped
+ * password is tried first, because a server counts and logs every failed login, which can raise alerts. The password
+ * itself is not kept.
  */
 final class AuthAttemptOrder {
     /** The set is cleared at this size, because the addresses of deleted pods are never removed. */

@@ -11,11 +11,15 @@ import java.util.function.Predicate;
 import redis.clients.jedis.Connection;
 
 /**
- * Keeps one connection to each server between observations that follow each other closely. With TLS, a new one costs more than the
- * questions on it. A maintenance at rest keeps none.
+ * Keeps one idle connection to each Redis server, for reads that follow each other closely. With TLS, opening a
+ * connection costs more than the commands that are sent on it. An idle maintenance reads so rarely that no connection
+ * stays open.
  */
 final class IdleConnections {
-    /** A server that refuses new logins still serves old ones, so each connection is replaced after this time. */
+    /**
+     * Each connection is replaced after this time. A server that refuses new logins still serves existing connections,
+     * so a connection that is kept for ever would hide that problem.
+     */
     private static final Duration LIFETIME = Duration.ofSeconds(10);
 
     private final Duration idle;
@@ -25,34 +29,40 @@ final class IdleConnections {
     /** @param opened a value of {@link System#nanoTime} */
     record Session(Transport transport, Connection connection, long opened) {}
 
-    /** Each pause has an object of its own, so that the timer of an earlier pause does not close the connection. */
+    /**
+     * An idle connection. {@code pause} is a new object each time the connection is given back, so that the timer of an
+     * earlier idle period does not close the connection.
+     */
     private record Idle(Session session, Object pause) {}
 
-    /** @param idle how long an unused connection stays open; with zero, none does */
+    /** @param idle how long an unused connection stays open; with zero, no connection is kept */
     IdleConnections(Duration idle) {
         this.idle = idle;
     }
 
-    /** Counts the new connections that have failed. A reader asks before it takes or opens its connection. */
+    /**
+     * Returns how often opening a new connection has failed. A caller reads this number before it takes or opens a
+     * connection, and passes the number to {@link #giveBack}.
+     */
     synchronized long refusals() {
         return refusals;
     }
 
-    /** Returns the connection to a server. Nobody else uses it until it is given back. */
+    /** Removes and returns the idle connection to the server. The caller uses it alone until {@link #giveBack}. */
     Optional<Session> take(Endpoint server) {
         return Optional.ofNullable(connections.remove(server)).map(Idle::session);
     }
 
     /**
-     * Closes the connections with the password that this server has refused. They would hide a change of that password, because a server
-     * does not end them.
+     * Closes all idle connections that use the password which this server has refused. A server keeps existing
+     * connections open when its password changes, so those connections would hide the change.
      */
     void closeAllLike(Endpoint refused) {
         closeAll(
                 server -> server.settings().password().equals(refused.settings().password()));
     }
 
-    /** Closes the connection to a server that a new connection has not reached. */
+    /** Closes the idle connection to a server, after an attempt to open a new connection to that server has failed. */
     void close(Endpoint unreachable) {
         closeAll(unreachable::equals);
     }
@@ -66,8 +76,8 @@ final class IdleConnections {
     }
 
     /**
-     * Keeps the connection, or closes it. One that was in use during a refusal is closed, because it would hide that refusal from the
-     * next observation.
+     * Keeps the connection for the next read, or closes it. The connection is closed if any new connection has failed
+     * while this connection was in use, because reusing it would hide that failure from the next read.
      *
      * @param refusalsBefore the value of {@link #refusals} before the connection was taken or opened
      */

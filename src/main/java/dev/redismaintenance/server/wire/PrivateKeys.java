@@ -43,7 +43,7 @@ final class PrivateKeys {
                     : (PrivateKeyInfo) parsed;
             key = new JcaPEMKeyConverter().getPrivateKey(info);
         } catch (IOException e) {
-            // The cause is left out, because it can quote parts of the key.
+            // The cause is not attached, because its message can quote parts of the key.
             throw new IllegalArgumentException(UNREADABLE);
         }
         if (!ALGORITHMS.contains(key.getAlgorithm())) {
@@ -52,7 +52,10 @@ final class PrivateKeys {
         return key;
     }
 
-    /** {@link PEMParser} refuses a block that is indented, has lost its line ends, or has bytes after the key. */
+    /**
+     * Encodes the key as a clean PEM block. {@link PEMParser} refuses a block that is indented, has lost its line ends,
+     * or has bytes after the key.
+     */
     private static String strictPem(String type, byte[] der) throws IOException {
         try (ASN1InputStream elements = new ASN1InputStream(der)) {
             byte[] key = Optional.ofNullable(elements.readObject())
@@ -65,7 +68,10 @@ final class PrivateKeys {
         }
     }
 
-    /** Java needs the name of the curve. A SEC 1 key may omit it or give its numbers, and then the certificate has the name. */
+    /**
+     * Adds the name of the curve to an EC key, because Java needs that name. A SEC 1 key may omit the curve or give
+     * only its parameters. The name is then taken from the certificate.
+     */
     private static PrivateKeyInfo withCurve(PrivateKeyInfo key, X509Certificate owner) throws IOException {
         AlgorithmIdentifier algorithm = key.getPrivateKeyAlgorithm();
         if (!algorithm.getAlgorithm().equals(X9ObjectIdentifiers.id_ecPublicKey)

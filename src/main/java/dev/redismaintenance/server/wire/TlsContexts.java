@@ -10,11 +10,14 @@ import java.util.Optional;
 import javax.net.ssl.SSLContext;
 
 /**
- * Shares a TLS context among the connections with the same certificates. A new one checks its key with a signature, and has no session
- * that a server could resume. Any thread may use it.
+ * Shares one TLS context among the connections that use the same certificates. A new context is expensive: it verifies
+ * its key with a signature, and it has no TLS session that could be resumed. This class is thread-safe.
  */
 final class TlsContexts {
-    /** A new context notices a certificate that has expired, and a key that is no longer used leaves the memory. */
+    /**
+     * A context is replaced after this time. Only a new context notices an expired certificate, and a private key that
+     * is no longer used should not stay in memory.
+     */
     private static final Duration LIFETIME = Duration.ofMinutes(1);
 
     private final Map<List<Optional<String>>, Made> byFiles = new HashMap<>();
@@ -24,7 +27,7 @@ final class TlsContexts {
     synchronized SSLContext of(ConnectionSettings.Tls settings) throws ServerException {
         long now = System.nanoTime();
         byFiles.values().removeIf(made -> now - made.at() > LIFETIME.toNanos());
-        // a resumed session is not verified again, so another name needs another context
+        // The server name is part of the key, because a resumed TLS session does not verify the name again.
         List<Optional<String>> files =
                 List.of(settings.caPem(), settings.certPem(), settings.keyPem(), settings.serverName());
         if (!byFiles.containsKey(files)) {
