@@ -3,7 +3,7 @@ package dev.redismaintenance.api;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 
-/** One node of a {@link ClusterStatus}. A text is null where the field is absent. */
+/** One Redis node of a {@link ClusterStatus}. A String component is null if the status lacks that field. */
 @JsonInclude(JsonInclude.Include.NON_EMPTY)
 public record MemberStatus(
         @JsonPropertyDescription("Node ID in the cluster.") String nodeId,

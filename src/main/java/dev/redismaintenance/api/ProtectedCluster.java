@@ -44,7 +44,7 @@ public class ProtectedCluster extends CustomResource<Void, ProtectedClusterStatu
         return super.getStatus();
     }
 
-    /** The result is null, so that no request carries an empty status. */
+    /** Returns null, so that a new resource is not sent to the API server with an empty status. */
     @Override
     protected ProtectedClusterStatus initStatus() {
         return null;

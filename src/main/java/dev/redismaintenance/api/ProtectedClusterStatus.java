@@ -6,7 +6,7 @@ import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.fabric8.generator.annotation.Required;
 import java.util.List;
 
-/** The result of one check of a cluster. Only {@code checkedAt} changes while the cluster is at rest. */
+/** The result of one check of a cluster. While nothing changes in the cluster, only {@code checkedAt} changes. */
 @JsonInclude(JsonInclude.Include.NON_EMPTY)
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record ProtectedClusterStatus(
@@ -76,7 +76,7 @@ public record ProtectedClusterStatus(
         spares = List.copyOf(Lists.orEmpty(spares));
     }
 
-    /** One verdict, after the conventions for Kubernetes conditions. */
+    /** The condition Protected, Drainable or Resilient, with the usual fields of a Kubernetes condition. */
     @JsonIgnoreProperties(ignoreUnknown = true)
     public record ClusterCondition(
             @Required @JsonPropertyDescription("Protected, Drainable or Resilient.")
@@ -94,7 +94,7 @@ public record ProtectedClusterStatus(
             @Required @JsonPropertyDescription("The cause in a sentence, with the next step.")
             String message) {}
 
-    /** The pods of one controller. */
+    /** A StatefulSet or another controller whose pods have opted in to automatic maintenance. */
     @JsonInclude(JsonInclude.Include.NON_EMPTY)
     @JsonIgnoreProperties(ignoreUnknown = true)
     public record Workload(
@@ -108,7 +108,7 @@ public record ProtectedClusterStatus(
             @JsonPropertyDescription("True if the StatefulSet was recreated without the annotation.")
             Boolean inherited) {}
 
-    /** The steps after which the cluster survives any one worker or zone. */
+    /** The state of the placement repair, whose steps let the cluster survive the loss of any one worker or zone. */
     @JsonInclude(JsonInclude.Include.NON_EMPTY)
     @JsonIgnoreProperties(ignoreUnknown = true)
     public record Repair(
@@ -132,7 +132,7 @@ public record ProtectedClusterStatus(
         }
     }
 
-    /** What a drain of one worker would meet. */
+    /** Says whether one worker could be drained now, and what would block the drain or what it would cost. */
     @JsonIgnoreProperties(ignoreUnknown = true)
     public record Worker(
             @Required @JsonPropertyDescription("Name of the worker (a Kubernetes Node).")

@@ -12,7 +12,10 @@ import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Singleton;
 import java.util.Optional;
 
-/** Replaces the Kubernetes client of Quarkus, which the SDK uses too, by one with {@link WatchPings}. Scope and lifetime are the same. */
+/**
+ * Produces the operator's Kubernetes client, which pings its watches ({@link WatchPings}). It replaces the default
+ * client of Quarkus, with the same scope and lifetime. The Java Operator SDK uses this client too.
+ */
 @Singleton
 final class ClientProducer {
     private volatile Optional<KubernetesClient> produced = Optional.empty();

@@ -13,7 +13,7 @@ import jakarta.inject.Singleton;
 import java.time.Clock;
 import java.util.Optional;
 
-/** Starts the check for drains if automatic maintenance is on. */
+/** Starts the loop that detects drains and creates NodeMaintenances for them, if automatic maintenance is on. */
 @Singleton
 final class DrainStarter {
 

@@ -36,14 +36,20 @@ public interface OperatorConfig {
     @WithDefault("5")
     int automaticCordonSeconds();
 
-    /** Further keys of taints which announce that a Node will be removed. */
+    /** The keys of taints which announce that a worker will be removed, in addition to the built-in keys. */
     Optional<List<String>> automaticRemovalTaints();
 
-    /** How long a pod that had to move may wait for a new Kubernetes Node. With zero, no pod is evicted unless a present Node fits it. */
+    /**
+     * How long an evicted pod may wait for an autoscaler to add a worker. With zero, the operator evicts a pod only if
+     * the pod fits on an existing worker.
+     */
     @WithDefault("10m")
     Duration rescheduleTimeout();
 
-    /** Whether a person's maintenance deletes a pod that serves nothing if a PodDisruptionBudget refuses its eviction for 10 seconds. */
+    /**
+     * Whether a manual maintenance deletes a pod that serves nothing, after a PodDisruptionBudget has refused the
+     * eviction of that pod for 10 seconds.
+     */
     @WithDefault("true")
     boolean deleteAfterRefusedEviction();
 
@@ -51,7 +57,7 @@ public interface OperatorConfig {
     @WithDefault("0")
     int waitForClientsSeconds();
 
-    /** A map in YAML or JSON, for everything that the operator creates. */
+    /** The labels for every object that the operator creates, as a map in YAML or JSON. */
     @WithDefault("{}")
     Optional<String> createdLabels();
 
@@ -62,7 +68,10 @@ public interface OperatorConfig {
 
     Webhook webhook();
 
-    /** The REST API runs only if clusters are named. An empty value means the default. */
+    /**
+     * The settings of the REST API, which runs only if {@code clusters} is set. For the other settings, an empty value
+     * selects the default.
+     */
     interface Rest {
         Optional<String> clusters();
 
@@ -70,7 +79,10 @@ public interface OperatorConfig {
 
         Optional<String> host();
 
-        /** This is text, because a Service named {@code redis-maintenance-rest} makes the kubelet set its variable to a URL. */
+        /**
+         * The port is read as text, because a Service named {@code redis-maintenance-rest} makes the kubelet set the
+         * same environment variable to a URL.
+         */
         Optional<String> port();
     }
 
@@ -79,11 +91,11 @@ public interface OperatorConfig {
         @WithDefault("false")
         boolean enabled();
 
-        /** How long an eviction counts that nobody repeats. */
+        /** How long the operator remembers a refused eviction if the client does not repeat the eviction. */
         @WithDefault("360")
         int requestSeconds();
 
-        /** Which workloads keep their pods when a call of the webhook fails. */
+        /** Selects the workloads whose pods the API server refuses to stop when its call of the webhook fails. */
         @WithDefault("Held")
         FailClosed failClosed();
 
@@ -101,12 +113,18 @@ public interface OperatorConfig {
 
         Optional<String> secret();
 
-        /** The folder of a mounted certificate, such as one of cert-manager. Without it, the operator issues its own. */
+        /**
+         * The folder of a mounted certificate, for example from cert-manager. If no folder is set, the operator issues
+         * its own certificate.
+         */
         Optional<String> certificate();
 
         Optional<String> host();
 
-        /** This is text, because a Service named {@code redis-maintenance-webhook} makes the kubelet set its variable to a URL. */
+        /**
+         * The port is read as text, because a Service named {@code redis-maintenance-webhook} makes the kubelet set the
+         * same environment variable to a URL.
+         */
         Optional<String> port();
     }
 }

@@ -10,12 +10,15 @@ import jakarta.enterprise.event.Observes;
 import jakarta.inject.Singleton;
 import java.time.Duration;
 
-/** Starts the check of the passwords of protected pods. */
+/**
+ * Starts the periodic logins to the Redis servers of protected pods. They let the operator learn which password and
+ * certificates a server uses, before a change of the Secret removes those values.
+ */
 @Singleton
 final class PasswordCheckStarter {
     private static final Duration PERIOD = Duration.ofSeconds(2);
 
-    /** The check has its own timer, because a silent server must not delay a drain. */
+    /** The check has its own timer, because a Redis server that does not answer must not delay a drain. */
     private final SharedTimer timer = new SharedTimer();
 
     void start(@Observes StartupEvent started, OperatorConfig config, Informers informers, MaintenanceLoop loop) {

@@ -21,7 +21,10 @@ final class PlacementMonitorStarter {
     private static final Duration REPORT = Duration.ofSeconds(5);
     private static final Duration CHECK = Duration.ofSeconds(30);
 
-    /** The monitor has its own timer, because a silent server must not delay the check of Ready. */
+    /**
+     * The monitor has its own timer, because a Redis server that does not answer must not delay the shared timer. The
+     * shared timer checks whether the maintenances that report Ready are still ready.
+     */
     private final SharedTimer timer = new SharedTimer();
 
     void start(@Observes StartupEvent started, KubernetesClient client, Informers informers, OperatorMetrics metrics) {

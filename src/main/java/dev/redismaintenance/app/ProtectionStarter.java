@@ -33,13 +33,19 @@ final class ProtectionStarter {
     private static final Duration TICK = Duration.ofSeconds(1);
     private static final Duration ANNOTATION_TICK = Duration.ofSeconds(5);
 
-    /** A check mostly waits: for servers, and for three seconds if the API server cannot reach the webhook. */
+    /**
+     * Several clusters are checked in parallel, because a check spends most of its time waiting. It waits for the Redis
+     * servers, and for three seconds if the API server cannot reach the webhook.
+     */
     private static final int PARALLEL_CHECKS = 8;
 
     private final SharedTimer timer = new SharedTimer();
 
-    /** The report of a stop waits for silent servers, which must not delay the checks. */
-    private final SharedTimer stops = new SharedTimer();
+    /**
+     * Reports the pods that stopped without a handover. That report has its own timer, because it may wait for Redis
+     * servers that do not answer, and must not delay the checks of the clusters.
+     */
+    private final SharedTimer missedHandoverTimer = new SharedTimer();
 
     private final ThreadPoolExecutor checks = new ThreadPoolExecutor(
             PARALLEL_CHECKS,
@@ -81,7 +87,7 @@ final class ProtectionStarter {
                     clock,
                     metrics::missedHandover);
             informers.pods().tell(missed::changed);
-            stops.every(TICK, "the report of missed handovers", missed::report);
+            missedHandoverTimer.every(TICK, "the report of missed handovers", missed::report);
         }
     }
 
@@ -94,7 +100,7 @@ final class ProtectionStarter {
 
     void stop(@Observes ShutdownEvent ending) {
         timer.close();
-        stops.close();
+        missedHandoverTimer.close();
         checks.shutdownNow();
     }
 }

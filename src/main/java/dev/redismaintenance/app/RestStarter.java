@@ -16,7 +16,7 @@ import jakarta.inject.Singleton;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** Starts the REST API if clusters are named for it. Otherwise none of its classes is loaded. */
+/** Starts the REST API if its setting {@code clusters} is set. Otherwise no class of the REST API is loaded. */
 @Singleton
 final class RestStarter {
     private Optional<AutoCloseable> server = Optional.empty();

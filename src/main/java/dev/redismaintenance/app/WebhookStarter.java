@@ -61,7 +61,10 @@ final class WebhookStarter {
         }
     }
 
-    /** This observer comes first, so that the rest of the operator still works while the webhook answers. */
+    /**
+     * This shutdown observer runs before all others, because the webhook keeps answering during its shutdown delay and
+     * needs the rest of the operator for that.
+     */
     void stop(@Observes @Priority(Interceptor.Priority.PLATFORM_BEFORE) ShutdownEvent ending, OperatorConfig config)
             throws InterruptedException {
         if (webhook.isPresent()) {

@@ -13,19 +13,24 @@ import org.jboss.logmanager.handlers.ConsoleHandler;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Configures the log where Quarkus has no setting. This runs first, before any text of a user can be logged. */
+/**
+ * Makes the console log UTF-8, and sends uncaught exceptions to the log. Quarkus has no settings for these. This
+ * observer runs first at startup, before any text from a user can be logged.
+ */
 @Singleton
 final class ConsoleLog {
     private static final Logger LOG = LoggerFactory.getLogger(ConsoleLog.class);
 
     void start(@Observes @Priority(0) StartupEvent event) {
         writeUtf8(InitialConfigurator.DELAYED_HANDLER);
-        // Java would print such an exception to standard error, past the filter and the format
+        // By default, Java prints an uncaught exception to standard error, bypassing the log's filter and format.
         Thread.setDefaultUncaughtExceptionHandler(
                 (thread, thrown) -> LOG.error("thread {} has ended", thread.getName(), thrown));
     }
 
-    /** The console takes its character set from the locale, which is ASCII in a container that has none. */
+    /**
+     * By default the console handler uses the locale's character set, which is ASCII in a container without a locale.
+     */
     private static void writeUtf8(Handler handler) {
         if (handler instanceof ConsoleHandler console) {
             console.setCharset(StandardCharsets.UTF_8);

@@ -5,7 +5,10 @@ import java.util.regex.Pattern;
 
 /** Replaces characters that end a line, control a terminal or reorder text by their JSON escapes. */
 final class ControlCharacters {
-    /** C0, DEL and C1; the separators of lines and paragraphs; the marks, embeddings, overrides and isolates of bidirectional text. */
+    /**
+     * Matches the control characters (C0, DEL and C1), the line and paragraph separators, and the marks, embeddings,
+     * overrides and isolates that control bidirectional text.
+     */
     private static final Pattern ANY =
             Pattern.compile("[\\p{Cc}\\p{Zl}\\p{Zp}\\x{61c}\\x{200e}\\x{200f}\\x{202a}-\\x{202e}\\x{2066}-\\x{2069}]");
 
@@ -16,7 +19,7 @@ final class ControlCharacters {
         return text != null && ANY.matcher(text).find();
     }
 
-    /** @param text null stays null */
+    /** Returns the text with its control characters escaped, or null if the text is null. */
     static String escaped(String text) {
         return in(text)
                 ? ANY.matcher(text)

@@ -14,14 +14,17 @@ final class EscapedException extends Exception {
         setStackTrace(original.getStackTrace());
     }
 
-    /** Returns a copy only if the exception, a cause or a suppressed exception needs one. A JSON log thus keeps the real class. */
+    /**
+     * Returns an escaped copy if the exception, a cause or a suppressed exception contains a control character.
+     * Otherwise returns the original, so that a JSON log shows the real exception class.
+     */
     static Throwable of(Throwable thrown) {
         return needed(thrown, Collections.newSetFromMap(new IdentityHashMap<>()))
                 ? copy(thrown, new IdentityHashMap<>())
                 : thrown;
     }
 
-    /** @param seen stops the search, because causes can form a cycle */
+    /** @param seen the exceptions that were already visited, because causes can form a cycle */
     private static boolean needed(Throwable thrown, Set<Throwable> seen) {
         return seen.add(thrown)
                 && (ControlCharacters.in(thrown.toString())
@@ -41,7 +44,10 @@ final class EscapedException extends Exception {
         return copy;
     }
 
-    /** The message begins with the class of the original, so a stack trace reads as that of the original. */
+    /**
+     * Returns only the message, which begins with the class name of the original exception. A stack trace therefore
+     * looks like the original's.
+     */
     @Override
     @SuppressWarnings("OverrideThrowableToString")
     public String toString() {

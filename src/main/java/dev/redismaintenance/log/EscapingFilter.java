@@ -9,8 +9,9 @@ import org.jboss.logmanager.ExtLogRecord;
 import org.jboss.logmanager.formatters.PatternFormatter;
 
 /**
- * Escapes the control characters of every log record, for text and JSON output. Users write reasons, annotations and snapshots, servers
- * write errors, and libraries log these too. With one filter, no caller has to escape anything.
+ * Escapes the control characters of every log record, for text and JSON output. Untrusted text reaches the log from
+ * users (reasons, annotations and snapshots) and from Redis servers (errors), also through libraries. With this one
+ * filter, no code that logs has to escape anything.
  */
 @LoggingFilter(name = "escape-control-characters")
 public final class EscapingFilter implements Filter {
@@ -18,9 +19,10 @@ public final class EscapingFilter implements Filter {
 
     @Override
     public boolean isLoggable(LogRecord entry) {
-        // the console's handler wraps every record before it asks its filter
+        // The cast is safe, because the console handler wraps every record before it calls its filter.
         ExtLogRecord line = (ExtLogRecord) entry;
-        // harmless text is formatted here too, because a parameter could give another text the next time
+        // Even a message without control characters is formatted here and stored, because a parameter could give a
+        // different text if it were formatted again later.
         line.setMessage(ControlCharacters.escaped(messages.formatMessage(line)), ExtLogRecord.FormatStyle.NO_FORMAT);
         line.setParameters(null);
         line.setResourceBundle(null);

@@ -10,7 +10,7 @@ public final class FailureText {
     private FailureText() {}
 
     public static String of(Throwable failure) {
-        // the message of these two is only the path
+        // The message of these two exceptions consists only of the path.
         if (failure instanceof NoSuchFileException) {
             return failure.getMessage() + " does not exist";
         }

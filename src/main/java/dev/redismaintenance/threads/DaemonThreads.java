@@ -2,7 +2,10 @@ package dev.redismaintenance.threads;
 
 import java.util.concurrent.ThreadFactory;
 
-/** Threads that end with the process: what they leave half-way, the next process goes on with. */
+/**
+ * Creates named daemon threads. They may end abruptly with the process, because the next operator process continues any
+ * unfinished work.
+ */
 public final class DaemonThreads {
     private DaemonThreads() {}
 

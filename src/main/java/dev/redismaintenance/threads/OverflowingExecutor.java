@@ -10,8 +10,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * A small pool whose tasks do not wait behind stuck ones. A task that has not started after a moment gets a thread of its own. So the
- * timeouts of a cluster that does not answer delay no other cluster, and there are few threads while all servers answer.
+ * A small thread pool that starts an extra thread for a task that has waited 100 ms in the queue. So tasks that wait
+ * for the timeouts of one unresponsive Redis cluster do not delay the tasks of other clusters. While all servers
+ * answer, the pool needs only a few threads.
  */
 public final class OverflowingExecutor extends ThreadPoolExecutor {
     private static final long PATIENCE_MILLIS = 100;
@@ -24,7 +25,7 @@ public final class OverflowingExecutor extends ThreadPoolExecutor {
 
     public OverflowingExecutor(int threads, ThreadFactory factory) {
         super(threads, threads, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), factory);
-        // a task that gets no extra thread is still in the queue
+        // DiscardPolicy loses no task: a task that gets no extra thread is still in the queue of the main pool.
         extra = new ThreadPoolExecutor(
                 0,
                 MOST_EXTRA_THREADS,

@@ -11,13 +11,16 @@ import org.slf4j.LoggerFactory;
 /** Runs the periodic checks of the operator. */
 public final class SharedTimer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SharedTimer.class);
-    /** Two checks may wait for the API server at a time. The third thread keeps the check of Ready on time. */
+    /**
+     * Two checks may be blocked on the API server at the same time. The third thread is for the check that verifies the
+     * maintenances that report Ready, which must run on time.
+     */
     private static final int THREADS = 3;
 
     private final ScheduledExecutorService executor =
             Executors.newScheduledThreadPool(THREADS, DaemonThreads.named("timer"));
 
-    /** Repeats a task until it is cancelled, also after it has failed. */
+    /** Repeats a task until it is cancelled. An exception in the task is logged, and does not end the repetition. */
     public Future<?> every(Duration pause, String name, Runnable task) {
         return executor.scheduleWithFixedDelay(
                 () -> run(name, task), pause.toMillis(), pause.toMillis(), TimeUnit.MILLISECONDS);

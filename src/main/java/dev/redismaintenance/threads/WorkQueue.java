@@ -13,8 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs work by key, like the work queue of client-go: never twice at a time for one key, and once for any number of requests that wait.
- * Different keys do not wait for each other while a thread is free.
+ * Runs work for keys, like the work queue of client-go. The work for one key never runs twice at the same time, and all
+ * requests that wait for the same key are merged into one run. Different keys do not wait for each other while a thread
+ * is free.
  */
 public final class WorkQueue<K> {
     private static final Logger LOG = LoggerFactory.getLogger(WorkQueue.class);
@@ -26,17 +27,20 @@ public final class WorkQueue<K> {
     private final Work<K> work;
     private final ScheduledThreadPoolExecutor executor;
     private final Map<K, Future<?>> scheduled = new HashMap<>();
-    /** The value says whether the key was added again since its work began. */
+    /** The keys whose work is running. The value says whether the key was added again during that run. */
     private final Map<K, Boolean> running = new HashMap<>();
 
     private final Map<K, Duration> retries = new HashMap<>();
-    /** The values are of {@link System#nanoTime}. */
+    /** The earliest time for the next run of each key, as a value of {@link System#nanoTime}. */
     private final Map<K, Long> pausedUntil = new HashMap<>();
 
     /** The work for one key. */
     @FunctionalInterface
     public interface Work<K> {
-        /** Returns when to run again without a request. After an exception, the queue chooses that time. */
+        /**
+         * Does the work, and returns the delay after which to run it again even if nobody adds the key. After an
+         * exception, the queue chooses that delay.
+         */
         Optional<Duration> run(K key) throws Exception;
     }
 
@@ -47,14 +51,19 @@ public final class WorkQueue<K> {
         executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     }
 
-    /** Returns the pause before another attempt, which doubles with the time that attempts have been failing. */
+    /**
+     * Returns the pause before the next attempt. The pause is a little longer than the time for which attempts have
+     * been failing, so it doubles with each failure, up to a limit.
+     */
     public static Duration retryAfter(Duration failing) {
         return Collections.min(List.of(failing.plus(FIRST_RETRY), LONGEST_RETRY));
     }
 
     /**
-     * Has the work run at once, and never blocks. A run is followed by a pause as long as it took, unless it asks for less. Ten pods that
-     * restart would otherwise keep a core busy, and make the webhook late (measured).
+     * Schedules the work for this key as soon as possible, and never blocks. If the previous run has asked to be
+     * repeated, the next run first waits as long as the previous run took. That pause is limited by
+     * {@link #LONGEST_PAUSE} and by the requested delay. Without the pause, ten restarting pods keep a core busy and
+     * make the webhook answer late (measured).
      */
     public synchronized void add(K key) {
         if (running.replace(key, true) == null) {
@@ -63,7 +72,7 @@ public final class WorkQueue<K> {
         }
     }
 
-    /** Starts no more work. What is under way goes on. */
+    /** Cancels all scheduled work. Work that is already running continues. */
     public synchronized void stop() {
         scheduled.values().forEach(timer -> timer.cancel(false));
         scheduled.clear();
@@ -96,7 +105,10 @@ public final class WorkQueue<K> {
         }
     }
 
-    /** A timer that had started before it was cancelled finds its key running, or no longer scheduled. */
+    /**
+     * Marks the key as running. Returns false for a timer that fired just before it was cancelled: its key is then
+     * already running, or no longer scheduled.
+     */
     private synchronized boolean begin(K key) {
         if (running.containsKey(key) || !scheduled.containsKey(key)) {
             return false;
