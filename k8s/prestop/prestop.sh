@@ -1,14 +1,16 @@
 #!/bin/sh
 # A preStop hook for Redis and Valkey in cluster mode: a primary hands its role to a replica before it stops.
 # It needs redis-cli or valkey-cli, timeout and sleep. The settings are in docs/prestop-hook.md.
-# The status is 1 if the server may still own slots, which the kubelet reports as the event FailedPreStopHook.
+# The exit status is 1 if the server may still own slots. The kubelet then reports the event FailedPreStopHook.
 set -uf
 
-# A running hook subscribes to this channel on its own server. That tells other hooks that the server stops, and leaves no state behind.
+# A running hook subscribes to this channel on its own server. The subscription tells the hooks of other pods that this
+# server is stopping, and it leaves no state behind.
 STOPPING=redis-maintenance:stopping
 # Servers give up a coordinated failover after 5 s (CLUSTER_MF_TIMEOUT).
 FAILOVER_MS=5500
-# The wait for a copy leaves this time for the failover. Half of the default time was too short for a restarted replica (measured).
+# The hook stops waiting for a replica's full sync this long before its deadline, to have time for the failover. Waiting
+# only half of the default timeout was too short for a restarted replica (measured).
 RESERVE_MS=2000
 TURN_MS=150
 MOST_TURNS=10
@@ -21,7 +23,8 @@ NL='
 
 say() {
   printf 'prestop: %s\n' "$1"
-  # The kubelet discards the output of a hook. The output of process 1 is closed to another user, and then the server logs the line.
+  # The kubelet discards the output of a hook, so the line also goes to the output of process 1, which is the
+  # container's log. If that process belongs to another user, the write fails, and the hook has the server log the line.
   { printf 'prestop: %s\n' "$1" >>"${PRESTOP_LOG:-/proc/1/fd/1}"; } 2>/dev/null && return
   [ -z "${reached:-}" ] || run_cli 1 "$own" EVAL_RO 'redis.log(redis.LOG_WARNING, ARGV[1])' 0 "prestop: $1" >/dev/null 2>&1
 }
@@ -92,7 +95,8 @@ before() { # TIME
 
 # Commands
 
-# The caller's process is replaced, so that a signal to it reaches the client. An address is HOST:PORT, also for IPv6, as servers print it.
+# Replaces the calling process with the client, so that a signal to that process reaches the client. An address has the
+# form in which servers print it: HOST:PORT, without brackets for IPv6.
 exec_cli() { # SECONDS ADDRESS COMMAND...
   seconds=$1 target=$2
   shift 2
@@ -102,7 +106,8 @@ exec_cli() { # SECONDS ADDRESS COMMAND...
 
 run_cli() { (exec_cli "$@"); }
 
-# Sets reply. The status is 0 for any answer, also an error; 1 without a connection; and 2 for silence.
+# Sends a command and sets $reply. Returns 0 for any answer, even an error; 1 if the connection fails; and 2 for a
+# timeout.
 ask() { # ADDRESS COMMAND...
   reply="no time is left"
   before "$deadline" || return 2
@@ -122,7 +127,8 @@ first_line() { printf %s "${reply%%["$CR$NL"]*}"; }
 
 # Observations
 
-# Reads CLUSTER NODES of the own server. first_slot is empty if it owns none. voters has ADDRESS=FIRST_SLOT for each other primary with slots.
+# Reads CLUSTER NODES from this pod's server. Sets first_slot, which is empty if the server owns no slots. Sets voters
+# to ADDRESS=FIRST_SLOT for each other primary with slots, and members to PRIMARY_ID=ADDRESS for each replica.
 observe() {
   until ask "$own" CLUSTER NODES; do
     [ $? = 2 ] && before "$deadline" || return 1
@@ -144,7 +150,7 @@ $reply
 END
 }
 
-# Sets online to the addresses of the replicas that have their copy.
+# Sets $online to the addresses of the replicas that this server lists with state=online.
 list_online() {
   ask "$own" INFO replication || return 1
   online=
@@ -159,9 +165,9 @@ list_online() {
 
 slots_move() {
   [ -z "$open_slot" ] || return 0
-  # Redis 8.4 counts its atomic migrations.
+  # Redis 8.4 counts its running atomic slot migrations in CLUSTER INFO.
   ask "$own" CLUSTER INFO && case $reply in *cluster_slot_migration_active_tasks:[1-9]*) return 0 ;; esac
-  # Valkey 9 lists them, also those that have ended.
+  # Valkey 9 lists its atomic slot migrations, including those that have ended.
   ask "$own" CLUSTER GETSLOTMIGRATIONS || return 1
   field=
   while read -r value; do
@@ -176,10 +182,13 @@ END
   return 1
 }
 
-# Valkey shows the pause of a failover that somebody else has asked for. Redis does not, and starts that failover anew.
+# Detects a failover that somebody else has requested. Only Valkey shows it, as a pause of its clients. On Redis, the
+# hook's own CLUSTER FAILOVER starts that failover anew.
 failover_runs() { ask "$own" INFO clients && reply_has paused_reason:failover_in_progress; }
 
-# A replica that has just restarted waits 5 s for its copy (repl-diskless-sync-delay). It is listed as online while it still loads that copy.
+# Succeeds if this server has replicas, and all of them are still in their full sync. A restarted replica waits 5 s for
+# that sync (repl-diskless-sync-delay). The primary lists a replica as online while the replica still loads the data, so
+# each online replica is asked too.
 all_replicas_copy() {
   list_online && reply_has ,state= || return 1
   for replica in $online; do
@@ -192,34 +201,37 @@ pass_over() { # ADDRESS CAUSE
   excluded="$excluded $1"
 }
 
-# Makes this replica the best one, if it can take over and beats the best so far. The status is 1 if it was not reached at this address.
+# Sets $best to this replica, if it can take over and is better than the best replica so far. Returns 1 if no replica of
+# this server answers at the address.
 consider() { # ADDRESS
   case "$excluded " in *" $1 "*) return 0 ;; esac
   ask "$1" CLUSTER NODES && reply_has myself || { pass_over "$1" "$(first_line)"; return 1; }
   case $reply in
     *" myself,slave $own_id "*) ;;
     *" myself,slave,nofailover $own_id "*)
-      # The setting singles a replica out only if its primary lacks it.
+      # cluster-replica-no-failover excludes a replica only if the primary does not have that setting too.
       case $own_flags in *nofailover*) ;; *) pass_over "$1" "cluster-replica-no-failover is yes"; return 0 ;; esac
       ;;
     *) pass_over "$1" "the server at this address does not follow this primary"; return 1 ;;
   esac
   row=${reply%% myself,*} && row=${row##*"$NL"} && candidate=${row%% *}
   case "$excluded " in *" $candidate "*) return 0 ;; esac
-  # A replica without a link accepts CLUSTER FAILOVER, and writes then pause for 5 s without a result.
+  # A replica whose link is down accepts CLUSTER FAILOVER, but writes then pause for 5 s and the failover fails.
   ask "$1" INFO replication && reply_has master_link_status:up || { pass_over "$1" "it is not in sync"; return 0; }
   offset=${reply#*slave_repl_offset:} && offset=${offset%%[!0-9]*}
   if ask "$1" PUBSUB NUMSUB $STOPPING; then
     case $reply in *"$STOPPING$NL"[1-9]*) pass_over "$1" "it is stopping too"; return 0 ;; esac
   fi
-  # The operator turns this setting off on a pod in maintenance, which may be stopped at any moment.
+  # Prefer a replica that is not in maintenance, because a pod in maintenance may stop at any moment. The operator turns
+  # cluster-allow-replica-migration off on such a pod.
   if ask "$1" CONFIG GET cluster-allow-replica-migration && reply_has "migration${NL}no"; then rank=0; else rank=1; fi
   if [ "$rank" -gt "$best_rank" ] || { [ "$rank" = "$best_rank" ] && [ "${offset:-0}" -gt "$best_offset" ]; }; then
     best=$1 best_id=$candidate best_announces=${row#* } best_rank=$rank best_offset=${offset:-0}
   fi
 }
 
-# The address of the replication link comes first, because an announced one may be reachable only from outside. Behind a proxy it is the reverse.
+# Tries each replica at the address of its replication link first, because its announced address may be reachable only
+# from outside. Behind a proxy only the announced address works, so that address is tried next.
 choose_replica() {
   best='' best_rank=-1 best_offset=0
   list_online || return 1
@@ -232,8 +244,9 @@ choose_replica() {
   [ -n "$best" ]
 }
 
-# Redis learns a changed role only by gossip. A primary that has not learnt it refuses its vote, and the election is not repeated in time.
-# A primary that does not answer is not waited for.
+# Succeeds if enough other primaries know that the chosen replica follows this server. Redis learns a changed role only
+# by gossip. A primary that has not learnt the role refuses its vote, and the election is not repeated in time. A
+# primary that does not answer counts as informed, so that the hook does not wait for it.
 voters_know_best() {
   ask "$own" CLUSTER REPLICAS "$own_id" && reply_has "$best_id" || return 1
   # shellcheck disable=SC2086 # one word per voter
@@ -259,8 +272,9 @@ await_copy() {
   done
 }
 
-# A restarted pod tells clients its old IP until it gets a MEET (clusterProcessPacket). Only an address at which the replica has just answered,
-# and at which this server lists it too, is met: any other could belong to another cluster.
+# Sends a MEET to the chosen replica if it announces an outdated address. A restarted pod tells clients its old IP until
+# it gets a MEET (clusterProcessPacket). The MEET goes only to an address at which the replica has just answered, and
+# which this server lists for the replica too. Any other address could belong to another cluster.
 correct_address() {
   [ "${best_announces%%@*}" != "$best" ] || return 0
   case "$members " in *" $own_id=$best "*) ;; *) return 0 ;; esac
@@ -269,8 +283,9 @@ correct_address() {
     say "The replica $best may tell clients its old address: $(first_line)."
 }
 
-# Primaries vote once per epoch, so of two failovers in the same instant Redis can lose one. Each shard therefore has its own part of a cycle
-# on the wall clock. The wait is at least one turn, in which a replica that was told to stop in the same instant closes its port.
+# Waits for this shard's turn to fail over. Primaries vote once per epoch, so Redis can lose one of two simultaneous
+# failovers. Each shard therefore gets its own turn of TURN_MS in a cycle on the wall clock. The hook waits at least one
+# turn, so that a replica that was told to stop at the same moment has closed its port.
 await_turn() {
   turns=1 turn=0
   for voter in $voters; do
@@ -287,7 +302,7 @@ await_turn() {
   sleep "$((delay / 1000)).${millis#1}"
 }
 
-# The status is 0 once the own server has no slots.
+# Has the chosen replica take over. Returns 0 once this pod's server owns no slots.
 hand_over() {
   correct_address
   await_turn
@@ -299,7 +314,8 @@ hand_over() {
   while observe; do
     [ -n "$first_slot" ] || return 0
     before "$given_up" || { pass_over "$best" "the failover timed out"; return 1; }
-    # A replica that wins closes its link shortly before this server learns of that, so one look is not enough.
+    # The replica counts as gone only after ten checks in a row. A replica that wins the election closes its replication
+    # link shortly before this server learns the result.
     if list_online && [ -z "$online" ] || { ask "$best" PING; [ $? = 1 ]; }; then absent=$((absent + 1)); else absent=0; fi
     [ $absent -lt 10 ] || { pass_over "$best" "it has gone"; return 1; }
     sleep 0.05
@@ -307,14 +323,15 @@ hand_over() {
   return 1
 }
 
-# Returns once the own server has no slots, or ends the hook.
+# Returns once this pod's server owns no slots. Exits with an error if no replica takes over.
 give_up_slots() {
   read_clock
   patience=$(((now + deadline) / 2)) waits=
   while observe; do
     [ -n "$first_slot" ] || return 0
     if before "$patience" && list_online && [ -n "$online" ] && { slots_move || failover_runs; }; then
-      # A failover in the last instant of an atomic migration can lose the slot (valkey-io/valkey#2724), and Redis forgets open slots in one.
+      # A failover in the last instant of an atomic migration can lose the slot (valkey-io/valkey#2724). Redis also
+      # forgets in a failover which slots are MIGRATING or IMPORTING.
       [ -n "$waits" ] || say "Slots are moving, or a failover is under way. The hook waits for that to end."
       waits=yes
       sleep 0.1
