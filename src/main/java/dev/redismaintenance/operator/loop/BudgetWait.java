@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 record BudgetWait(Kubernetes kubernetes) {
     private static final Logger LOG = LoggerFactory.getLogger(BudgetWait.class);
 
-    /** Most drains have ended by then (measured), and cost no request for the budgets. */
+    /** Most drains end within this time (measured), so the operator does not read the PodDisruptionBudgets for them. */
     private static final Duration USUAL_DRAIN = Duration.ofSeconds(15);
 
     Decision addTo(Decision decision, Reconciliation r, WorkerObservation seen) {
@@ -33,17 +33,17 @@ record BudgetWait(Kubernetes kubernetes) {
                 || !(decision.holds() || decision instanceof Decision.Done)) {
             return decision;
         }
-        // without the webhook, nothing shows whether the drain has asked
-        boolean unseen = Automatic.is(worker) && Automatic.requestedBy(worker).isEmpty();
+        // Without the webhook, the operator cannot see whether the drain has tried to evict a pod.
+        boolean noWebhook = Automatic.is(worker) && Automatic.requestedBy(worker).isEmpty();
         String name = worker.getSpec().getNodeName();
         try {
             List<PodFacts> refused = kubernetes.pods(r.namespace().name()).stream()
                     .filter(pod -> pod.isOn(name) && pod.leave().released() && !pod.terminating())
-                    .filter(pod -> unseen || pod.leave().admitted().isPresent())
+                    .filter(pod -> noWebhook || pod.leave().admitted().isPresent())
                     .toList();
             Optional<DrainForecast> held = refused.isEmpty()
                     ? Optional.empty()
-                    : new BudgetSurvey(kubernetes, r.namespace().name(), !unseen).of(name, refused);
+                    : new BudgetSurvey(kubernetes, r.namespace().name(), !noWebhook).of(name, refused);
             return held.map(why -> decision.saying(decision.message() + ". The drain waits, because " + why.message()))
                     .orElse(decision);
         } catch (KubernetesException e) {

@@ -17,10 +17,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * One pass over a cluster: it observes once, plans for all pods, acts, and reports. {@link #run} is the whole of it.
+ * Runs one reconciliation pass for a Redis cluster. A pass observes the cluster once, plans for all pods, acts, and
+ * reports. {@link #run} shows the whole sequence.
  *
- * <p>No step waits for its result, which the next pass observes. A pass may be cut after any call, and a new process continues from what
- * it observes. A pass that finds nothing new writes nothing.
+ * <p>A pass never waits for the result of a step. The next pass observes that result. The operator may be killed after
+ * any call, and a new process then continues from what it observes. A pass that finds nothing new writes nothing.
  */
 record ClusterPass(
         WishReader reader,
@@ -32,7 +33,7 @@ record ClusterPass(
 
     /** @param resources the NodeMaintenances of the cluster's pods */
     void run(Pass pass, ClusterMemory cluster, List<Reconciliation> resources, PassResult result) {
-        // 1. Observe. The cluster is read once, however many pods are to leave.
+        // 1. Observe. The pass reads the cluster only once, however many pods are in maintenance.
         ServerAnswers answers = new ServerAnswers();
         Observer.Round round = reader.survey().observer().begin(pass.requests(), pass.now(), answers);
         Stream<Reconciliation> workers = pass.all().stream()
@@ -48,8 +49,8 @@ record ClusterPass(
             }
         }
 
-        // 2. Repair the placement. Beside a maintenance, this only ends a swap, so that the maintenance finds a replica
-        // in each shard.
+        // 2. Repair the placement. During a maintenance, the repair only finishes an exchange of two replicas that it
+        // has already begun, so that the maintenance finds a replica in each shard.
         if (repairs.run(pass, cluster, answers, result)) {
             return;
         }
@@ -58,7 +59,7 @@ record ClusterPass(
         ClusterPlanner.Plan plan = ClusterPlanner.plan(wishes, settings);
         plan.errors().forEach((uid, error) -> result.fail(byRequest.get(uid), error));
 
-        // 4. Confirm with the API server what the steps and releases depend on.
+        // 4. Confirm with the API server that the cached objects behind the planned steps and releases are current.
         List<PodPlan> confirmed;
         try {
             confirmed = check.confirm(pass, plan.pods());
@@ -70,7 +71,8 @@ record ClusterPass(
                     .forEach(pod -> result.fail(byRequest.get(pod.asked().uid()), e));
         }
 
-        // 5. Act and report for each pod: its label, its progress and status, and then its step. Reports come first.
+        // 5. Act and report. For each pod, write its drainable label, its progress and its status, and then take its
+        // step. Pods that only need a status update come first.
         PodEvictor evictor = evictors.get();
         Map<Boolean, List<PodPlan>> byEffect = confirmed.stream()
                 .collect(Collectors.partitioningBy(pod -> pod.effect().isPresent()));
@@ -78,7 +80,10 @@ record ClusterPass(
         carryOut(byEffect.get(true), byRequest, evictor, result);
     }
 
-    /** All releases precede the statuses and events, which take five writes for each pod. A drain waits for its last pod. */
+    /**
+     * Releases all pods that may stop before it writes any status or event. Statuses and events take five writes for
+     * each pod, and a drain has to wait until its last pod is released.
+     */
     private void carryOut(
             List<PodPlan> plans, Map<String, Reconciliation> byRequest, PodEvictor evictor, PassResult result) {
         List<PodPlan> toReport = new ArrayList<>();

@@ -17,16 +17,20 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Plans the next steps for all pods of a cluster. It is a pure function of one observation.
+ * Plans the next steps for all pods of a cluster. The plan is a pure function of one observation.
  *
  * <ol>
- * <li>The wishes are decided in order, each by {@link PodDecider}. The safety checks let a wish wait only for one ahead of it.</li>
- * <li>A step or a release can make another decision on the same observation wrong ({@link Effect}). That one is deferred to the next
- *     pass, in which it comes first.</li>
+ * <li>{@link PodDecider} decides for one request after the other. The safety checks make a request wait only for
+ *     requests that are ahead of it.</li>
+ * <li>The step or the release of one pod can invalidate a later decision that is based on the same observation
+ *     ({@link Effect}). The later decision is then deferred to the next pass, where it moves up in the order.</li>
  * </ol>
  */
 final class ClusterPlanner {
-    /** A worker that may be shut down has to learn at once that it no longer may. A deleted primary has only seconds. */
+    /**
+     * The order of the decisions. Released maintenances come first, because a release that has become unsafe must be
+     * withdrawn at once. Primaries that are being deleted come next, because they have only seconds to fail over.
+     */
     private static final Comparator<Wish> ORDER = Comparator.comparing(
                     (Wish w) -> !w.asked().releases())
             .thenComparing(w -> DeletionPlanner.of(w.situation())
@@ -37,8 +41,12 @@ final class ClusterPlanner {
             .thenComparingLong(
                     w -> w.situation().peers().stream().filter(Peer::earlier).count());
 
-    /** Reports come before any step can outdate them. The step that reaches furthest gets the newest observation, and ends are last. */
-    private static final Comparator<PodPlan> CARRIED_OUT = Comparator.comparing(
+    /**
+     * The order in which plans are carried out. Plans that only write a status come first, before a step can make that
+     * status outdated. The step with the widest impact follows, while the observation is still fresh. Steps that end a
+     * maintenance come last.
+     */
+    private static final Comparator<PodPlan> EXECUTION_ORDER = Comparator.comparing(
                     (PodPlan plan) -> plan.effect().isPresent())
             .thenComparing(ClusterPlanner::ends)
             .thenComparing(
@@ -47,7 +55,12 @@ final class ClusterPlanner {
 
     private ClusterPlanner() {}
 
-    /** @param errors by the UID of a request, the exception that its decision has met. It does not keep the others from being planned */
+    /**
+     * The plans for the pods of one cluster.
+     *
+     * @param errors the exceptions that were thrown while deciding, by the UID of the request. The other requests are
+     *     still planned
+     */
     record Plan(List<PodPlan> pods, Map<String, RuntimeException> errors) {}
 
     static Plan plan(List<Wish> wishes, OperatorSettings settings) {
@@ -55,18 +68,18 @@ final class ClusterPlanner {
         Map<String, RuntimeException> errors = new HashMap<>();
         for (Wish wish : wishes.stream().sorted(ORDER).toList()) {
             try {
-                plans.add(after(plans, wish, settings));
+                plans.add(planNext(plans, wish, settings));
             } catch (RuntimeException e) {
                 errors.put(wish.asked().uid(), e);
             }
         }
         plans.replaceAll(plan -> awaitsFailover(plan, plans) ? plan.defer() : plan);
-        plans.sort(CARRIED_OUT);
+        plans.sort(EXECUTION_ORDER);
         return new Plan(plans, errors);
     }
 
-    private static PodPlan after(List<PodPlan> ahead, Wish next, OperatorSettings settings) {
-        Wish wish = knowingWhatEnds(ahead, next);
+    private static PodPlan planNext(List<PodPlan> ahead, Wish next, OperatorSettings settings) {
+        Wish wish = withoutEndingPeers(ahead, next);
         PodDecision decided = new PodDecider(wish, settings).decide();
         Optional<Effect> effect = Effect.of(wish, decided.decision());
         boolean conflicts = effect.isPresent()
@@ -75,8 +88,11 @@ final class ClusterPlanner {
         return conflicts ? plan.defer() : plan;
     }
 
-    /** The maintenance that ends last answers for the placement, so it has to know of those that end in the same pass. */
-    private static Wish knowingWhatEnds(List<PodPlan> ahead, Wish wish) {
+    /**
+     * Removes the maintenances that end earlier in this pass from the situation. The last maintenance to end is
+     * responsible for the placement of the cluster, so it must know that it is the last.
+     */
+    private static Wish withoutEndingPeers(List<PodPlan> ahead, Wish wish) {
         Set<String> ended =
                 ahead.stream().filter(ClusterPlanner::ends).map(PodPlan::name).collect(Collectors.toSet());
         Situation s = wish.situation();
@@ -92,7 +108,10 @@ final class ClusterPlanner {
                 && act.step() instanceof Step.DeleteSnapshot;
     }
 
-    /** The pods of a worker are released together. Their statuses would otherwise change with each failover. */
+    /**
+     * Returns whether the release of a pod has to wait for a failover in this pass. The pods of a worker are released
+     * together, because their statuses would otherwise change with each failover.
+     */
     private static boolean awaitsFailover(PodPlan plan, List<PodPlan> all) {
         return plan.decision().reason() == Reason.InMaintenance
                 && plan.effect().isPresent()

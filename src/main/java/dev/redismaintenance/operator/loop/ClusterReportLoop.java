@@ -19,11 +19,15 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Keeps the status of a resource with {@code reportCluster} current. It changes nothing else, so it needs neither the Lease nor a pass
- * of the cluster. A server that does not answer therefore delays no maintenance.
+ * Keeps the status of a NodeMaintenance with {@code reportCluster} current. The report changes nothing else, so it
+ * needs no Lease and runs outside the reconciliation of the cluster. A server that does not answer the report therefore
+ * delays no maintenance.
  */
 record ClusterReportLoop(Kubernetes kubernetes, ClusterOverview overview, Clock clock) {
-    /** The plugin waits for a report that lags behind the pods, and docs/rladmin.md names this time. */
+    /**
+     * {@code kubectl rladmin} waits for the next report when the report lags behind the pods. docs/rladmin.md names
+     * this interval.
+     */
     private static final Duration INTERVAL = Duration.ofSeconds(3);
 
     Duration reconcile(NodeMaintenance resource) throws KubernetesException {
@@ -39,10 +43,10 @@ record ClusterReportLoop(Kubernetes kubernetes, ClusterOverview overview, Clock 
         String seed = resource.getSpec().getPodName();
         ClusterReport report = new ClusterReport(resource, TimeText.of(clock.instant()));
         try {
-            // The maintenances are read first, so a member that is reported as released has its roles of after the
-            // handover.
+            // Read the maintenances before the servers. A node that the report shows as released then also has the role
+            // that it got in the handover.
             Set<String> released = released(namespace);
-            // The siblings answer while the named pod is away.
+            // Also ask the pods whose names differ only in the ordinal, because the named pod may be down.
             ClusterOverview.Seen seen = overview.look(
                     namespace,
                     pod -> withoutOrdinal(pod.name()).equals(withoutOrdinal(seed)),

@@ -36,7 +36,10 @@ import java.util.UUID;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** Foresees the drain of each worker of a cluster, with the observers and planners of a real one. It changes nothing. */
+/**
+ * Predicts how a drain of each worker of a cluster would go. The prediction uses the same observers and planners as a
+ * real drain, but changes nothing.
+ */
 public final class DrainPreview {
     private final DrainSurvey.Sources sources;
     private final Supplier<OperatorMemory> emptyMemory;
@@ -65,8 +68,11 @@ public final class DrainPreview {
     }
 
     /**
-     * @param pods    those of one cluster that have opted in
-     * @param webhook whether the webhook holds them. The closed budget releases no pod of a stalled drain
+     * Returns a forecast for each worker that runs one of the pods.
+     *
+     * @param pods the pods of one cluster that have opted in to automatic maintenance
+     * @param webhook whether the webhook protects the pods. If a PodDisruptionBudget protects them instead, the
+     *     operator releases no pod of a stalled drain
      */
     public List<DrainForecast> of(String namespace, List<PodFacts> pods, boolean webhook, ServerAnswers answers)
             throws KubernetesException {
@@ -92,7 +98,8 @@ public final class DrainPreview {
                 largest = Optional.of(seen);
             }
         }
-        // the worker with most pods needs most of a quota, so its writes are tried for all
+        // The worker with the most pods needs the most room in a ResourceQuota, so only the writes for that worker are
+        // tried. The result applies to all workers.
         Optional<Trouble> refused =
                 largest.isPresent() ? refusedWrite(namespace, largest.get(), webhook) : Optional.empty();
         BudgetSurvey budgets = new BudgetSurvey(sources.kubernetes(), namespace, webhook);
@@ -106,8 +113,10 @@ public final class DrainPreview {
     }
 
     /**
-     * Returns how a stalled drain ends by itself, if it does. The pods go that have nothing to hand over ({@link LeftOutPods}),
-     * and an empty node can be a spare once it runs on another worker. The webhook does not hold a pod that has never started.
+     * Returns the forecast for a stalled drain that still completes by itself, or empty if the drain stays stalled. A
+     * stalled drain still evicts the pods that have nothing to hand over ({@link LeftOutPods}). An empty node among
+     * these pods can serve as a spare once it runs on another worker. The webhook does not hold a pod that has never
+     * started.
      */
     private Optional<DrainForecast> afterReleases(
             DrainSurvey survey, MaintenanceRequest drain, WorkerObservation seen, List<PodFacts> pods)
@@ -146,7 +155,10 @@ public final class DrainPreview {
                         .filter(then -> !then.isHeld());
     }
 
-    /** The writes are sent as dry runs of the API server, and the NodeMaintenances of the pods need an owner for that. */
+    /**
+     * Returns why the API server would refuse a write that the drain needs. The writes are sent as server-side dry
+     * runs. The NodeMaintenances of the pods need an owner even in a dry run, so this method makes one up.
+     */
     private Optional<Trouble> refusedWrite(String namespace, WorkerObservation seen, boolean webhook)
             throws KubernetesException {
         String worker = seen.situation().kubernetesNode();

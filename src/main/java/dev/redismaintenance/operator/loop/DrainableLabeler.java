@@ -12,15 +12,21 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Writes the label that lets a pod go, as {@link ReleasePlanner} decides. No other class does. A PodDisruptionBudget that excludes the
- * label lets programs drain only such pods. A release takes the Lease, because its holder may be giving the node a shard. A withdrawal is
- * always safe, and needs none.
+ * Sets and removes the {@code drainable} label, which releases a pod, as {@link ReleasePlanner} decides. No other class
+ * writes this label. A PodDisruptionBudget that selects only pods without the label lets drains evict only released
+ * pods.
+ *
+ * <p>Setting the label needs the Lease, because the process that holds the Lease may be giving the node a shard.
+ * Removing the label is always safe, and needs no Lease.
  */
 record DrainableLabeler(Kubernetes kubernetes) {
 
-    /** Runs before the status is written, so that a program that waits for Ready can evict the pod at once. */
+    /**
+     * Sets the label if the plan releases the pod. Callers do this before they write the status, so that a program that
+     * waits for {@code Ready} can evict the pod at once.
+     */
     void grant(Reconciliation r, PodPlan plan) throws KubernetesException {
-        // the decision may have become a wait since it was planned
+        // Check again, because the caller may have replaced the planned decision with a wait.
         boolean granted = plan.grants() && release(r, plan).grants(plan.situation(), plan.decision());
         if (!granted || r.lease().take(r.name()).isPresent()) {
             return;
@@ -31,15 +37,15 @@ record DrainableLabeler(Kubernetes kubernetes) {
                     .admit(
                             seen.asked().isSaved()
                                     ? seen.asked()
-                                    : begin(r, seen.asked().pod()),
+                                    : createRequest(r, seen.asked().pod()),
                             seen,
                             r.now());
         }
         kubernetes.sayDrainable(r.namespace().name(), plan.situation().pod().orElseThrow(), true);
     }
 
-    /** Creates the NodeMaintenance that restores a pod of this worker. */
-    private MaintenanceRequest begin(Reconciliation worker, String pod) throws KubernetesException {
+    /** Creates the NodeMaintenance for one pod of the worker, so that the pod's node is restored later. */
+    private MaintenanceRequest createRequest(Reconciliation worker, String pod) throws KubernetesException {
         kubernetes.createMaintenance(Children.make(worker.resource(), pod, false, worker.all()));
         List<NodeMaintenance> all = kubernetes.maintenances(worker.namespace().name());
         return Children.of(worker.resource(), all).stream()
@@ -50,18 +56,25 @@ record DrainableLabeler(Kubernetes kubernetes) {
                         "the NodeMaintenance of pod " + pod + " was deleted at once", false, null));
     }
 
-    /** Runs before anything else is done with an observation, also in a process that only stands by. */
+    /**
+     * Removes the label if the new observation no longer justifies the release. This is the first use of each
+     * observation, even in an operator process that does not hold the Lease.
+     */
     void withdrawUnlessGranted(Reconciliation r, PodPlan plan) throws KubernetesException {
         Optional<PodFacts> released =
-                plan.situation().pod().filter(pod -> pod.leave().released() && answersFor(plan, pod));
-        // a pod that has joined a cluster since its release is released again after its snapshot
+                plan.situation().pod().filter(pod -> pod.leave().released() && mayWithdraw(plan, pod));
+        // A pod that has joined a cluster since its release needs a snapshot. The label is removed for now, and set
+        // again once the snapshot exists.
         boolean unrecorded = !plan.asked().isSaved() && PodRelease.needsSnapshot(plan.situation());
         if (released.isPresent() && (unrecorded || !release(r, plan).holds(plan.situation(), plan.decision()))) {
             withdraw(r.namespace().name(), released.get());
         }
     }
 
-    /** Runs if nothing could be observed. An operator that may not read or patch pods says so in the status. */
+    /**
+     * Removes the label when the cluster could not be observed. A missing permission to read or patch pods is ignored
+     * here, because the status reports it.
+     */
     void withdrawUnobserved(Reconciliation r) throws KubernetesException {
         try {
             Optional<PodFacts> pod =
@@ -74,15 +87,18 @@ record DrainableLabeler(Kubernetes kubernetes) {
         }
     }
 
-    /** A person's label stays. */
+    /** Removes the label only if the operator has set it. A label that a person has set stays. */
     void withdraw(String namespace, PodFacts pod) throws KubernetesException {
         if (pod.leave().released()) {
             kubernetes.sayDrainable(namespace, pod, false);
         }
     }
 
-    /** A dry run has closed no pod. A pod that has left may be released for another request. */
-    private static boolean answersFor(PodPlan plan, PodFacts pod) {
+    /**
+     * Returns whether this maintenance may withdraw the release of the pod. A dry run may do so only if it has put the
+     * pod in maintenance itself. A pod that is no longer on its worker may have been released for another request.
+     */
+    private static boolean mayWithdraw(PodPlan plan, PodFacts pod) {
         boolean own = Children.isMarkedBy(plan.name(), pod);
         return plan.situation().hasLeft()
                 ? own && plan.situation().alsoHeldBy().isEmpty()
@@ -90,7 +106,8 @@ record DrainableLabeler(Kubernetes kubernetes) {
     }
 
     private static PodRelease release(Reconciliation r, PodPlan plan) {
-        // a pod without a resource of its own waits as long as its worker, whose reason may be that of another pod
+        // A pod without its own NodeMaintenance uses the waiting time of its worker's maintenance. The reason of that
+        // wait is not compared, because it may be the reason of another pod.
         var phases = r.memory().phases();
         return new PodRelease(
                 plan.asked(),

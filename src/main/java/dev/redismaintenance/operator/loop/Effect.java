@@ -17,28 +17,33 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What a step or a release changes, and on which pods it depends. Those pods are read again before it is carried out.
+ * Describes how much of the cluster a step or a release changes, and which pods the change depends on. The pass reads
+ * these pods from the API server again before it makes the change.
  *
- * @param request the maintenance of the worker, or else that of the pod
- * @param grants the pod is to get the label that lets it go
+ * @param request the name of the worker's maintenance, or of the pod's maintenance if the pod belongs to no worker's
+ *     maintenance
+ * @param grants whether the pod is to get the {@code drainable} label, which releases it
  */
 record Effect(Kind kind, String request, Set<String> pods, boolean grants) {
-    /** A shard's slots may be spread over every primary. Of more copies than this, the rest are taken from the cache. */
+    /**
+     * Limits how many nodes are read again, because the slots of a shard may be spread over all primaries. The cached
+     * pods are trusted for any further nodes.
+     */
     private static final int MOST_COPIES = 8;
 
-    /** How far a change reaches. */
+    /** How much of the cluster a change affects, from the least to the most. */
     enum Kind {
-        /** It disturbs no client and chooses no node. */
+        /** The change disturbs no client, and does not choose another node for a role. */
         OWN_POD,
         /** A maintenance begins, a pod or a worker is released, or a replica changes. */
         SHARD,
-        /** Two failovers at a time fail (measured). */
+        /** The change is a failover. Two failovers at the same time fail (measured). */
         FAILOVER,
         /** Slots change their owner, which concerns the majority and the memory of every primary. */
         SLOTS
     }
 
-    /** Returns empty if the decision only goes into the status. */
+    /** Returns empty if the decision changes nothing but the status. */
     static Optional<Effect> of(Wish wish, Decision decision) {
         Situation s = wish.situation();
         boolean grants = PodRelease.of(wish).grants(s, decision);
@@ -46,7 +51,7 @@ record Effect(Kind kind, String request, Set<String> pods, boolean grants) {
         boolean releases =
                 grants || (decision.reason() == Reason.InMaintenance && asked.isSaved() && !asked.releases());
         boolean ends = decision instanceof Decision.Done && !asked.wants() && !asked.isReady();
-        // a pod without a NodeMaintenance can only be released
+        // A pod without its own NodeMaintenance can be released, but takes no step.
         Optional<Step> step =
                 decision instanceof Decision.Act act && asked.isSaved() ? Optional.of(act.step()) : Optional.empty();
         if (step.isEmpty() && !releases && !ends) {
@@ -60,7 +65,11 @@ record Effect(Kind kind, String request, Set<String> pods, boolean grants) {
         return Optional.of(new Effect(kind, asked.root().name(), pods, grants));
     }
 
-    /** The pods of one worker count each other as gone. Those of different workers do so only once the other has acted. */
+    /**
+     * Returns whether the two changes must not happen in the same pass. The safety checks for a pod already assume that
+     * the other pods of its worker stop too, so most changes for one worker can share a pass. The safety checks count a
+     * pod of another worker as stopped only after the maintenance of that pod has acted.
+     */
     boolean conflictsWith(Effect other) {
         if (!Collections.disjoint(pods, other.pods)) {
             return true;
@@ -92,7 +101,10 @@ record Effect(Kind kind, String request, Set<String> pods, boolean grants) {
         };
     }
 
-    /** Every node of the step counts, because a pod whose eviction was just admitted must get no data. */
+    /**
+     * Returns the nodes that take part in the step. Their pods are all read again, because a pod must get no data if
+     * the webhook has just allowed its eviction.
+     */
     static Stream<NodeId> nodes(Step step) {
         return switch (step) {
             case Step.Handover handover -> Stream.of(handover.to(), handover.from());
@@ -105,7 +117,10 @@ record Effect(Kind kind, String request, Set<String> pods, boolean grants) {
         };
     }
 
-    /** The copies of the own shard always count, because the safety checks rely on them. */
+    /**
+     * Returns the pods of the given nodes and of the shard that is in maintenance. The pods of that shard are always
+     * included, because the safety checks rely on them.
+     */
     static Set<String> pods(Situation s, Stream<NodeId> nodes) {
         Stream<Member> shard = Stream.concat(s.primary().stream(), s.ownersOfShard().stream())
                 .flatMap(primary -> s.view().shardOf(primary.id()))

@@ -31,7 +31,7 @@ record ErrorReporter(Kubernetes kubernetes, Clock clock, BooleanSupplier stoppin
     /** API outages shorter than this leave Ready unchanged. */
     private static final Duration SHORT_OUTAGE = Duration.ofSeconds(10);
 
-    private static final int LONGEST = 500;
+    private static final int MAX_MESSAGE_LENGTH = 500;
     private static final Set<String> SUMMARY =
             Set.of(ConditionType.Ready.name(), ConditionType.Stalled.name(), ConditionType.Reconciling.name());
 
@@ -42,7 +42,7 @@ record ErrorReporter(Kubernetes kubernetes, Clock clock, BooleanSupplier stoppin
         return new Trouble(e.refused() ? Reason.ApiServerRefuses : Reason.MissingPermission, e.getMessage());
     }
 
-    /** Returns for how long the work on the resource has been failing. */
+    /** Writes the exception into the status, and returns for how long the work on the resource has been failing. */
     Duration report(Reconciliation r, Exception why) {
         Instant now = clock.instant();
         Duration failing = r.memory().errors().failed(now);
@@ -52,7 +52,8 @@ record ErrorReporter(Kubernetes kubernetes, Clock clock, BooleanSupplier stoppin
         try {
             if (!stopping.getAsBoolean() && r.lease().otherOperator().isEmpty()) {
                 Decision refusal = refusal(r.request(), describe(why) + ". Its log has the details");
-                // the status comes first here, because the write of the progress may be what has failed
+                // Unlike elsewhere, the status is written before the progress, because the write of the progress may be
+                // the call that has failed.
                 new StatusWriter(kubernetes)
                         .write(
                                 r.resource(),
@@ -97,6 +98,6 @@ record ErrorReporter(Kubernetes kubernetes, Clock clock, BooleanSupplier stoppin
         String words = why instanceof KubernetesException
                 ? why.getMessage()
                 : why.getClass().getSimpleName() + ": " + why.getMessage();
-        return words.length() <= LONGEST ? words : words.substring(0, LONGEST) + "...";
+        return words.length() <= MAX_MESSAGE_LENGTH ? words : words.substring(0, MAX_MESSAGE_LENGTH) + "...";
     }
 }

@@ -16,10 +16,13 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** Asks the passes of the clusters for the evictions that the maintenance of a worker wants. It writes them to two of its annotations. */
+/**
+ * Records which pods the maintenance of a worker wants to have evicted, in two annotations of its NodeMaintenance. The
+ * reconciliation of each pod's cluster reads the annotations, and evicts the pod.
+ */
 record EvictionRequester(Kubernetes kubernetes) {
 
-    /** Returns whether a request has changed, so that the passes have work. */
+    /** Returns whether an annotation has changed, so that the clusters need to be reconciled. */
     boolean request(Reconciliation r, WorkerSituation s, List<Decision> decisions) throws KubernetesException {
         List<Step.EvictPod> wanted = decisions.stream()
                 .flatMap(decision -> EvictionPlanner.stepOf(decision).stream())
@@ -28,7 +31,7 @@ record EvictionRequester(Kubernetes kubernetes) {
                 .filter(step -> step.purpose() == Purpose.RETURN)
                 .map(Step.EvictPod::uid)
                 .collect(Collectors.toCollection(TreeSet::new));
-        // the UID of a pod that has gone does no harm, and is not worth a write
+        // Ignore the recorded UIDs of pods that are gone. They do no harm, so removing them is not worth a write.
         Set<String> noted = new HashSet<>(GoingHomeNotes.of(r.resource()));
         noted.retainAll(s.parts().stream()
                 .flatMap(part -> part.seat().stream())

@@ -7,16 +7,17 @@ import dev.redismaintenance.plan.Reason;
 import java.util.Optional;
 
 /**
- * Implements {@code giveUpWhenRefused}: a refused maintenance does not begin later, when the person who asked may have left. A maintenance
- * that has changed something is never given up.
+ * Implements {@code giveUpWhenRefused}. With this option, a refused maintenance does not start later by itself, when
+ * the person who asked for it may no longer be watching. A maintenance that has changed something is never given up.
  */
 final class GiveUpPolicy {
     private GiveUpPolicy() {}
 
     /**
-     * Returns the decision that replaces a refusal or a stalled wait.
+     * Returns the final refusal that replaces an ordinary refusal or a stalled wait, or empty if the maintenance goes
+     * on.
      *
-     * @param begun something was changed for the maintenance
+     * @param begun whether the operator has already changed something for the maintenance
      */
     static Optional<Decision> instead(MaintenanceRequest request, Decision decision, boolean stalled, boolean begun) {
         boolean refused = stalled || decision instanceof Decision.Refuse;

@@ -18,16 +18,24 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Lets a reconciliation act only under the {@link NamespaceLease}, and report only while no other operator process does. */
+/**
+ * Keeps two operator processes from working in one namespace at the same time. A process may act only while it holds
+ * the {@link NamespaceLease}, and may write a status only while no other operator process holds that Lease.
+ */
 record LeaseGuard(Kubernetes kubernetes, LoopListener listener, Pace pace) {
     private static final Logger LOG = LoggerFactory.getLogger(LeaseGuard.class);
     private static final Duration LAST_RECONCILIATION = Duration.ofSeconds(5);
 
-    /** The other process may give the Lease up at any moment, and may itself be standing by for this resource. */
+    /**
+     * How soon a process checks again while another process holds the Lease. The time is short, because the holder may
+     * give the Lease up at any moment, and may itself expect this process to handle the resource.
+     */
     private static final Duration STAND_BY = Duration.ofSeconds(1);
 
     /**
-     * @param decision the original one, or a wait if another program holds the Lease
+     * The result of an attempt to take the Lease for a decision.
+     *
+     * @param decision the original decision, or a wait if someone else holds the Lease
      * @param deferred present if this process must neither act nor report now
      */
     record Admission(Decision decision, Optional<ReconcileResult> deferred) {}
@@ -43,7 +51,10 @@ record LeaseGuard(Kubernetes kubernetes, LoopListener listener, Pace pace) {
         return new Admission(wait, other.filter(NamespaceLease.Holder::operator).map(holder -> standBy(r, holder)));
     }
 
-    /** Returns a result if another process reports instead of this one: it holds the Lease, or it has observed later. */
+    /**
+     * Returns when to try again if this process must not write the status, or empty if it may. The status belongs to
+     * another process if that process holds the Lease, or has written a status since this process read the resource.
+     */
     Optional<ReconcileResult> deferReport(Reconciliation r, boolean skipped) throws KubernetesException {
         Optional<NamespaceLease.Holder> other = r.lease().otherOperator();
         if (other.isPresent()) {
@@ -54,8 +65,11 @@ record LeaseGuard(Kubernetes kubernetes, LoopListener listener, Pace pace) {
     }
 
     /**
-     * Returns the time until the next pass, if another process is at work and this one has nothing to observe. It observes only to
-     * withdraw a label, which that process could not do if it is frozen.
+     * Returns the time until the next pass if this process can skip the pass, because another process holds the Lease.
+     * Returns empty if the pass has to run.
+     *
+     * <p>The pass also runs now and then if the holder is late with renewing the Lease and a pod is released. A frozen
+     * holder could not withdraw that release when it becomes unsafe.
      */
     Optional<Duration> standBy(Pass pass, Collection<Reconciliation> resources) throws KubernetesException {
         NamespaceMemory namespace = pass.namespace();
@@ -73,16 +87,16 @@ record LeaseGuard(Kubernetes kubernetes, LoopListener listener, Pace pace) {
             due |= !pass.now().isBefore(since.plus(pace.refused()));
             leaveToOther(r);
         }
-        // a holder renews the Lease after a quarter of its duration
-        boolean silent = other.get()
+        // A healthy holder renews the Lease after a quarter of its duration. After a third, the holder is late.
+        boolean holderIsLate = other.get()
                         .left()
                         .compareTo(other.get().duration().multipliedBy(2).dividedBy(3))
                 <= 0;
-        if (due && silent) {
+        if (due && holderIsLate) {
             resources.forEach(r -> r.memory().standingBy().set(Optional.of(pass.now())));
         }
         boolean observes = due
-                && silent
+                && holderIsLate
                 && kubernetes.pods(namespace.name()).stream()
                         .anyMatch(pod -> pod.leave().released());
         return observes
@@ -96,7 +110,10 @@ record LeaseGuard(Kubernetes kubernetes, LoopListener listener, Pace pace) {
         return standBy(r.namespace(), holder);
     }
 
-    /** If this process takes the resource over later, it starts as a new process would. */
+    /**
+     * Resets the deadlines and metrics of the resource. If this process takes the resource over later, it starts like a
+     * new process.
+     */
     private void leaveToOther(Reconciliation r) {
         r.memory().resetDeadlines();
         listener.gone(r.namespace().name(), r.name());
@@ -108,7 +125,10 @@ record LeaseGuard(Kubernetes kubernetes, LoopListener listener, Pace pace) {
                 Collections.min(List.of(STAND_BY, pace.refused(), holder.left().plus(pace.waiting()))));
     }
 
-    /** Stops all work on slots, and releases each Lease whose work has ended in time. The other Leases expire. */
+    /**
+     * Stops all work on slots at shutdown. It gives up the Lease of each namespace whose work has stopped in time, and
+     * lets the other Leases expire.
+     */
     void releaseAll(OperatorMemory memory, Duration patience) {
         memory.stopTakingLeases();
         long deadline = System.nanoTime() + patience.toNanos();

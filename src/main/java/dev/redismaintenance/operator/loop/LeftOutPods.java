@@ -7,8 +7,9 @@ import dev.redismaintenance.operator.resource.MaintenanceRequest;
 import java.util.List;
 
 /**
- * Finds the pods of a worker that were asked to leave, and for which the worker's maintenance creates no NodeMaintenance now: it is
- * stalled, or they are no cluster nodes. The pass of each pod's cluster decides about its release, as for any other pod.
+ * Finds the pods of a worker that were asked to stop, but get no NodeMaintenance of their own for now. That happens if
+ * the worker's maintenance is stalled, or if the pods are not nodes of a Redis cluster. The reconciliation of each
+ * pod's cluster still decides whether the pod is released, as for any other pod.
  */
 final class LeftOutPods {
 

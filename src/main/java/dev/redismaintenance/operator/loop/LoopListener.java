@@ -5,24 +5,27 @@ import dev.redismaintenance.api.NodeMaintenanceStatus;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Step;
 
-/** Receives what the loop does, for metrics. */
+/** Is told what the reconciliation does, so that it can update the metrics. */
 public interface LoopListener {
     void decided(NodeMaintenance resource, Decision decision);
 
     /** Receives the status of every full reconciliation, changed or not. */
     default void seen(NodeMaintenance resource, NodeMaintenanceStatus status) {}
 
-    /** The maintenance keeps the status that it has. */
+    /** Is called when a maintenance is not checked again, and keeps its present status. */
     default void rests(NodeMaintenance resource) {
         seen(resource, resource.getStatus());
     }
 
-    /** The maintenance has ended, or another process reports it. */
+    /** Is called when the maintenance has ended, or when another operator process reports on it from now on. */
     default void gone(String namespace, String name) {}
 
-    /** The repair of a placement is about to take this step. */
+    /** Is called just before the repair of a placement takes this step. */
     default void repairStep(Step step) {}
 
-    /** A requested failover has happened, or another one is requested because it has not. */
+    /**
+     * Is called with true when a requested failover has succeeded. It is called with false when the operator requests a
+     * new failover, because the last request has not promoted the replica.
+     */
     default void failover(boolean promoted) {}
 }

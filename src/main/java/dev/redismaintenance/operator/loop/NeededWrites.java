@@ -27,10 +27,11 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The writes that a maintenance needs to begin. It is a pure function of the observation.
+ * Lists the writes to the Kubernetes API that a maintenance needs in order to begin. The list is a pure function of the
+ * observation.
  *
- * @param snapshots how many more ConfigMaps exist at the same time, at most
- * @param maintenances the same for NodeMaintenances
+ * @param snapshots the largest number of additional ConfigMaps that exist at the same time
+ * @param maintenances the largest number of additional NodeMaintenances that exist at the same time
  */
 record NeededWrites(List<PlannedWrite> writes, long snapshots, long maintenances) {
     private static final Set<String> SNAPSHOT_KEYS = Set.of("configmaps", "count/configmaps");
@@ -38,7 +39,7 @@ record NeededWrites(List<PlannedWrite> writes, long snapshots, long maintenances
 
     static NeededWrites ofPod(NodeMaintenance resource, PodPlan plan, Instant now) {
         Request request = plan.seen().orElseThrow().request(now);
-        List<PlannedWrite> writes = new ArrayList<>(toClose(plan.situation(), request));
+        List<PlannedWrite> writes = new ArrayList<>(writesToEnter(plan.situation(), request));
         writes.addAll(lease(resource));
         return new NeededWrites(writes, 1, 0);
     }
@@ -55,10 +56,11 @@ record NeededWrites(List<PlannedWrite> writes, long snapshots, long maintenances
         for (String pod : seen.ahead().keySet()) {
             Observation look = seen.ahead().get(pod);
             Situation situation = look.situation();
-            writes.addAll(toClose(situation, look.asked().toPlan(now)));
+            writes.addAll(writesToEnter(situation, look.asked().toPlan(now)));
             writes.add(
                     new PlannedWrite.CreateMaintenance(Children.make(resource, pod, moving.contains(pod), seen.all())));
-            // the maintenance of a pod that moves to another Kubernetes Node has ended before the next one begins
+            // A pod that moves to another worker needs no room of its own in a quota, because its maintenance ends
+            // before the next maintenance begins.
             if (!moving.contains(pod)) {
                 maintenances++;
                 snapshots +=
@@ -66,7 +68,8 @@ record NeededWrites(List<PlannedWrite> writes, long snapshots, long maintenances
             }
         }
         if (!Intent.dryRun(resource)) {
-            // the first step of a Kubernetes Node comes before its first status
+            // The maintenance of a worker takes its first step before it writes its first status, so a refused status
+            // or event would otherwise show too late.
             writes.add(new PlannedWrite.WriteStatus(resource));
             writes.add(new PlannedWrite.CreateEvent());
         } else if (WorkerPlanner.foreseen(s, true).stream().anyMatch(one -> one.step() instanceof Step.CordonNode)) {
@@ -78,12 +81,12 @@ record NeededWrites(List<PlannedWrite> writes, long snapshots, long maintenances
         return new NeededWrites(writes, snapshots, maintenances);
     }
 
-    /** A real run takes the Lease before its first change anyway. */
+    /** Only a dry run has to test the write of the Lease. A real run takes the Lease before its first change anyway. */
     private static List<PlannedWrite> lease(NodeMaintenance resource) {
         return Intent.dryRun(resource) ? List.of(new PlannedWrite.TakeLease(NamespaceLease.NAME)) : List.of();
     }
 
-    private static List<PlannedWrite> toClose(Situation s, Request request) {
+    private static List<PlannedWrite> writesToEnter(Situation s, Request request) {
         List<PlannedWrite> writes = new ArrayList<>();
         String name = SnapshotMap.name(request.podName(), request.uid());
         boolean kept = s.recorded()
@@ -102,7 +105,10 @@ record NeededWrites(List<PlannedWrite> writes, long snapshots, long maintenances
         return writes;
     }
 
-    /** Returns the same needs with the first write of each kind. Admission hardly tells one pod of a cluster from another. */
+    /**
+     * Returns a copy that has only the first write of each kind. Admission policies rarely treat the pods of one
+     * cluster differently, so one write stands for the others.
+     */
     NeededWrites sample() {
         Map<Class<?>, PlannedWrite> first = new LinkedHashMap<>();
         writes.forEach(write -> first.putIfAbsent(write.getClass(), write));

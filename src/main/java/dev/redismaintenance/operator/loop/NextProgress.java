@@ -31,11 +31,14 @@ record NextProgress(MaintenanceRequest asked, Decision decision, boolean stalled
     private static final Set<Reason> EVICTING = Set.of(Reason.EvictingPods, Reason.BudgetRefuses);
     private static final Set<Reason> CLEANING_UP =
             Set.of(Reason.CleaningUp, Reason.ReturningToService, Reason.Restored);
-    /** These reasons do not show that the maintenance is over, although no snapshot was seen. */
+    /**
+     * With these reasons, the snapshot was not seen although the maintenance is not over. The record therefore keeps
+     * the name of the snapshot.
+     */
     private static final Set<Reason> SNAPSHOT_UNSEEN =
             Set.of(Reason.SnapshotMissing, Reason.MissingPermission, Reason.ApiServerRefuses);
 
-    /** Nothing was observed, so the facts stay. */
+    /** Returns the record for a pass that could not observe the cluster. The record keeps its earlier facts. */
     ProgressRecord unobserved() {
         ProgressRecord before = asked.progress();
         return record(false, before.facts(), before.texts());
@@ -44,7 +47,8 @@ record NextProgress(MaintenanceRequest asked, Decision decision, boolean stalled
     ProgressRecord ofPod(Situation s, Request request) {
         ProgressRecord before = asked.progress();
         boolean entering = asked.wants();
-        // a pod that is being closed for its return must not be evicted yet
+        // A pod that serves on another worker is put in maintenance again before it is evicted back to its own worker.
+        // Until that is complete, the pod counts as serving, so that it is not evicted yet.
         boolean serves = s.servesElsewhere()
                 || s.mark().isEmpty()
                 || (before.is(Fact.SERVES) && decision.reason() == Reason.Closing);
@@ -56,7 +60,7 @@ record NextProgress(MaintenanceRequest asked, Decision decision, boolean stalled
         boolean failover = !asked.dryRun()
                 && ((decision instanceof Decision.Act act && act.step() instanceof Step.Handover)
                         || (before.is(Fact.FAILOVER) && AFTER_FAILOVER.contains(decision.reason())));
-        // the roles change until a failover has settled, and are not worth a write until then
+        // The role of the node is not recorded during a failover, because it keeps changing until the failover is over.
         Optional<Member> slotless = s.target().filter(node -> entering && s.begun() && !failover && !node.voter());
         Set<Fact> facts = ProgressRecord.holding(Map.of(
                 Fact.LEFT,
@@ -129,16 +133,16 @@ record NextProgress(MaintenanceRequest asked, Decision decision, boolean stalled
     }
 
     private ProgressRecord record(boolean moving, Set<Fact> facts, Map<Text, String> texts) {
-        boolean stands = stalled || decision instanceof Decision.Refuse;
-        // a pod that is being evicted still serves nothing
+        boolean needsPerson = stalled || decision instanceof Decision.Refuse;
+        // A pod that waits for its eviction serves nothing, so it keeps the stage of a pod that waits for its release.
         Reason reason = EVICTING.contains(decision.reason()) && !asked.isOfWorker()
                 ? Reason.WaitingForRelease
                 : decision.reason();
-        Stage stage = Stage.of(asked.wants(), asked.dryRun() && !moving, reason, stands, isReady());
+        Stage stage = Stage.of(asked.wants(), asked.dryRun() && !moving, reason, needsPerson, isReady());
         return new ProgressRecord(
                 asked.state().generation().orElseThrow(),
                 stage,
-                Optional.of(decision.reason()).filter(r -> stands),
+                Optional.of(decision.reason()).filter(r -> needsPerson),
                 facts,
                 texts);
     }

@@ -11,12 +11,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a pass has read from the caches at its start.
+ * Holds what a reconciliation pass has read from the caches at its start.
  *
- * @param listed the NodeMaintenances of the namespace
- * @param all the same without the changes of the garbage collector
- * @param requests what those ask for
- * @param leased this process held the Lease, so no other one has written what the caches lack
+ * @param listed the NodeMaintenances of the namespace, as the cache has them
+ * @param all the listed NodeMaintenances, as if the garbage collector had neither deleted nor orphaned any of them
+ *     ({@link CascadingDeletion})
+ * @param requests one request for each NodeMaintenance in {@code all}
+ * @param leased whether this process held the Lease at the start. If so, the caches lack no write of another operator
+ *     process
  */
 record Pass(
         NamespaceMemory namespace,
@@ -36,7 +38,10 @@ record Pass(
         return all.stream().filter(m -> m.getMetadata().getName().equals(name)).findFirst();
     }
 
-    /** Returns whether the cache may have lacked a write of another process, and really did. */
+    /**
+     * Returns whether the API server has other NodeMaintenances than this pass has seen. Only a process that did not
+     * hold the Lease asks, because only then can its cache lack a write of another operator process.
+     */
     boolean missedMaintenance(Kubernetes kubernetes) throws KubernetesException {
         return !leased
                 && kubernetes.refreshMaintenances(namespace.name())

@@ -13,16 +13,19 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Collects what a pass has found for its resources. One that fails does not hold up the others. */
+/**
+ * Collects the results of one reconciliation pass for all its NodeMaintenances. A failure for one resource does not
+ * hold up the others.
+ */
 public final class PassResult {
     private final ErrorReporter errors;
     private final List<ReconcileResult> results = new ArrayList<>();
-    private final List<Reconciliation> released = new ArrayList<>();
+    private final List<Reconciliation> endedAndDeleted = new ArrayList<>();
     private final List<Failure> failures = new ArrayList<>();
     private final Set<WorkItem> next = new LinkedHashSet<>();
     private final List<RuntimeException> repairErrors = new ArrayList<>();
 
-    /** The work on one resource has ended with an exception, and is tried again. */
+    /** An exception that has ended the work on one resource. A later pass tries that work again. */
     public record Failure(NodeMaintenance resource, Exception cause) {}
 
     /** Removes the operator's finalizer from a resource. */
@@ -72,7 +75,7 @@ public final class PassResult {
         attempt(r, () -> Optional.of(untilNamespaceEnds(r, work.run()))).ifPresent(result -> {
             results.add(result);
             if (result.released() && r.resource().isMarkedForDeletion()) {
-                released.add(r);
+                endedAndDeleted.add(r);
             } else {
                 r.memory().errors().succeeded();
             }
@@ -97,14 +100,17 @@ public final class PassResult {
         return results.stream().flatMap(result -> result.monitored().stream()).reduce(ReadyMonitor.Scope::and);
     }
 
-    /** Returns the time until the next pass, or empty if the item has no resource left. */
+    /** Returns the time until the next pass, or empty if nothing is left that needs another pass. */
     public Optional<Duration> again() {
         return results.stream().map(ReconcileResult::again).min(Comparator.naturalOrder());
     }
 
-    /** Lets the deleted resources go whose maintenances have ended. Their status stays as it is if that fails. */
+    /**
+     * Removes the finalizer of each deleted NodeMaintenance whose maintenance has ended. If a removal fails, it is
+     * tried again later, and the status stays unchanged.
+     */
     public void removeFinalizers(FinalizerRemover remover) {
-        for (Reconciliation r : released) {
+        for (Reconciliation r : endedAndDeleted) {
             try {
                 remover.remove(r.resource());
             } catch (KubernetesException e) {
@@ -118,7 +124,7 @@ public final class PassResult {
         return List.copyOf(failures);
     }
 
-    /** Returns the other items for which this pass has found work. */
+    /** Returns the other clusters and workers that need a pass because of what this pass has found. */
     public Set<WorkItem> next() {
         return Set.copyOf(next);
     }

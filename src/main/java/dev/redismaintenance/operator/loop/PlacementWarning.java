@@ -17,13 +17,19 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Warns when a maintenance leaves a cluster unable to lose a worker. The event and the labels outlive the NodeMaintenance. */
+/**
+ * Warns at the end of a maintenance if the cluster would no longer survive the failure of some worker. The warning is
+ * an event and a label on the pods, because both outlive the NodeMaintenance.
+ */
 final class PlacementWarning {
     private static final Logger LOG = LoggerFactory.getLogger(PlacementWarning.class);
 
     private PlacementWarning() {}
 
-    /** Runs before the status is written and the snapshot is deleted, so that an interrupted warning is repeated. */
+    /**
+     * Publishes the warning if this decision ends the last maintenance of the cluster. The caller writes the status and
+     * deletes the snapshot only afterwards, so that the warning is repeated if the operator is killed in between.
+     */
     static void publish(Kubernetes kubernetes, Reconciliation r, Situation s, Decision decision)
             throws KubernetesException {
         boolean ends = decision instanceof Decision.Act act
@@ -55,7 +61,10 @@ final class PlacementWarning {
                         message, r.resource().getMetadata().getUid())));
     }
 
-    /** Some operators have a StatefulSet for each pod. The event belongs to the one whose pod has caused the risk. */
+    /**
+     * Returns the pod whose move has caused the risk, so that the event goes to the controller of that pod. The choice
+     * matters, because some Redis operators create a StatefulSet for each pod.
+     */
     private static String podToMove(Relocation relocation) {
         List<String> atRisk = relocation.risks().stream()
                 .map(WorkerLoss.Risk::pods)

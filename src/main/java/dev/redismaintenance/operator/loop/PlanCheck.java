@@ -11,9 +11,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Defers the steps and releases that rest on an outdated cache. It reads what they depend on from the API server, once for all. */
+/**
+ * Defers the steps and releases that were planned from an outdated cache. It reads the objects that they depend on from
+ * the API server, once for all plans of a pass.
+ */
 record PlanCheck(Kubernetes kubernetes) {
-    /** A pod that differs is read from the API server from then on, until the cache has caught up. */
+    /**
+     * Returns the plans, and defers each plan whose cached input differs from the API server. After a difference, later
+     * passes read that pod from the API server until the cache has caught up.
+     */
     List<PodPlan> confirm(Pass pass, List<PodPlan> plans) throws KubernetesException {
         Set<String> needed = plans.stream()
                 .flatMap(plan -> plan.effect().stream())
@@ -32,7 +38,7 @@ record PlanCheck(Kubernetes kubernetes) {
                 .toList();
     }
 
-    /** Returns whether the API server has these pods as they were seen. */
+    /** Returns whether the pods on the API server still equal the given pods. */
     boolean confirms(String namespace, List<PodFacts> seen) throws KubernetesException {
         if (seen.isEmpty() || !kubernetes.selectsPods()) {
             return true;
@@ -53,7 +59,10 @@ record PlanCheck(Kubernetes kubernetes) {
                 .anyMatch(pod -> !facts(seen, pod).equals(facts(fresh, pod)));
     }
 
-    /** A controller repeats its request every few seconds, so a cache that lags would never have the last one. */
+    /**
+     * Returns the pod without the time of the last request to stop it. A controller repeats its request every few
+     * seconds, so a lagging cache would always differ in that time.
+     */
     private static Optional<PodFacts> facts(Map<String, PodFacts> pods, String name) {
         return Optional.ofNullable(pods.get(name)).map(PodFacts::withoutTimeOfRequest);
     }

@@ -32,13 +32,19 @@ import java.util.Set;
  * Decides the next step for the maintenance of a pod. It is a pure function: it makes no call and changes no memory.
  *
  * <ol>
- * <li>Settings that only earlier versions changed are restored first, whatever else waits ({@link UpgradePlanner}).</li>
- * <li>A problem that prevents all work is a refusal, unless the resource asks for something that does not need the work.</li>
- * <li>A pod that has left its worker serves, or prepares to go home ({@link AwayPlanner}).</li>
- * <li>A dry run asks the planner for all steps to the end ({@link Rehearsal}).</li>
- * <li>{@link EnterPlanner} or {@link LeavePlanner} decides. A requested snapshot is taken first ({@link SnapshotPlanner}).</li>
- * <li>A step that the settings do not allow is refused, and a step during a failover waits ({@link FailoverPacing}).</li>
- * <li>A pod at rest is evicted if the maintenance of its worker asks for that ({@link RequestedEviction}).</li>
+ * <li>Settings that only earlier versions of the operator changed are restored first, even if the maintenance has to
+ *     wait for something else ({@link UpgradePlanner}).</li>
+ * <li>A problem that prevents all work leads to a refusal, unless the resource asks for something that the problem does
+ *     not affect.</li>
+ * <li>A pod that is no longer on its worker serves where it runs now, or prepares to move back
+ *     ({@link AwayPlanner}).</li>
+ * <li>A dry run simulates all steps to the end ({@link Rehearsal}).</li>
+ * <li>{@link EnterPlanner} decides on the way into maintenance, and {@link LeavePlanner} on the return to service. A
+ *     snapshot that the user has requested is taken first ({@link SnapshotPlanner}).</li>
+ * <li>A step that the operator's settings do not allow is refused. During a failover, a step waits
+ *     ({@link FailoverPacing}).</li>
+ * <li>A pod that needs no further step is evicted if the maintenance of its worker asks for the eviction
+ *     ({@link RequestedEviction}).</li>
  * </ol>
  */
 final class PodDecider {
@@ -88,11 +94,11 @@ final class PodDecider {
         if (blocked.isEmpty() && asked.wants() && situation.hasLeft()) {
             Decision away =
                     asked.dryRun() ? AwayPlanner.rest(situation, request) : AwayPlanner.decide(situation, request);
-            return PodDecision.of(FailoverPacing.apply(asAllowed(away), situation, request.name(), now));
+            return PodDecision.of(FailoverPacing.apply(refuseIfNotAllowed(away), situation, request.name(), now));
         }
         if (blocked.isEmpty() && asked.dryRun()) {
             Rehearsal rehearsal = Rehearsal.of(situation, request, asked.wants());
-            // the resource may have become a dry run in the middle of a move
+            // Stop a running slot migration, because someone may have set dryRun in the middle of it.
             return new PodDecision(
                     withoutRelease(rehearsal.decision()),
                     Optional.of(rehearsal),
@@ -113,14 +119,17 @@ final class PodDecider {
                 situation,
                 asked.isStalledBy(Reason.CopyRestarts),
                 manager.map(ManagingOperator::restartsCopies));
-        Decision paced = FailoverPacing.apply(asAllowed(explained), situation, request.name(), now);
+        Decision paced = FailoverPacing.apply(refuseIfNotAllowed(explained), situation, request.name(), now);
         return new PodDecision(
                 namingRevertedSettings(paced),
                 Optional.empty(),
                 outOfPatience && situation.slots().moving());
     }
 
-    /** A dry run does not keep the pod in another's maintenance, so it must not say that the worker may be serviced. */
+    /**
+     * Keeps a dry run from reporting {@code Ready} when another NodeMaintenance has the pod in maintenance. The dry run
+     * does not keep the pod there after the other maintenance ends, so it must not say that the worker may go down.
+     */
     private Decision withoutRelease(Decision rehearsed) {
         boolean watches = situation
                 .recorded()
@@ -136,7 +145,11 @@ final class PodDecider {
                 : rehearsed;
     }
 
-    /** Each round with the slots copies a shard, and without its label nobody can tell that the pod is in maintenance. */
+    /**
+     * Refuses to go on if another program has twice given the node its slots back, or twice removed the pod's
+     * maintenance label. Every further attempt to move the slots would copy the whole shard again. Without the label,
+     * nobody can tell that the pod is in maintenance.
+     */
     private Optional<Decision> refusalOfReverted(Request request) {
         Remembered.Reverted reverted = situation.remembered().reverted();
         if (reverted.slots()) {
@@ -161,7 +174,10 @@ final class PodDecider {
                         + otherCause);
     }
 
-    /** The settings guard only against rare events, so the node stays in maintenance without them. */
+    /**
+     * Adds the server settings that another program keeps reverting to the message. These settings guard only against
+     * rare events, so the node stays in maintenance without them.
+     */
     private Decision namingRevertedSettings(Decision decided) {
         Set<String> changed = situation.remembered().reverted().settings();
         return changed.isEmpty() || decided.reason() != Reason.InMaintenance
@@ -173,8 +189,11 @@ final class PodDecider {
                         decided.gates());
     }
 
-    /** Without the setting, a person has to introduce the servers to each other. */
-    private Decision asAllowed(Decision planned) {
+    /**
+     * Refuses to reconnect the servers of a restarted cluster unless {@code healRestartedClusters} allows it. A person
+     * then has to introduce the servers to each other.
+     */
+    private Decision refuseIfNotAllowed(Decision planned) {
         if (settings.healRestartedClusters() || planned.reason() != Reason.Reuniting) {
             return planned;
         }

@@ -17,13 +17,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries out the evictions of one pass over a cluster.
+ * Evicts pods for one reconciliation pass of a cluster, and handles the refusals of PodDisruptionBudgets.
  *
  * <ol>
- * <li>A person's maintenance deletes the pod if a PodDisruptionBudget refuses it for {@link EvictionPolicy#BUDGET_TIME}, unless the
- * settings forbid that. A budget only counts pods, and refuses for ever if pods that were evicted earlier fit on no other worker.
- * <li>A budget may let the pods leave or return only one by one. Its refusal does not count while another pod of the worker is starting.
- * <li>An automatic maintenance never deletes a pod. Nobody has asked it to override the budget, which would stop the drain anyway.
+ * <li>A manual maintenance deletes the pod if a budget has refused the eviction for {@link EvictionPolicy#BUDGET_TIME},
+ *     unless the operator's settings forbid the deletion. A budget only counts pods, so it refuses for ever if the pods
+ *     that were evicted earlier fit on no other worker.
+ * <li>A budget may allow only one eviction at a time. A refusal therefore does not count while another evicted pod of
+ *     the worker is still starting.
+ * <li>An automatic maintenance never deletes a pod. Nobody has asked it to override the budget, and the budget would
+ *     stop the drain anyway.
  * </ol>
  */
 final class PodEvictor {
@@ -34,8 +37,11 @@ final class PodEvictor {
     private final LoopListener listener;
     private final Clock clock;
     private boolean evicted;
-    /** The budget has refused a pod while another one was starting. It would refuse the next one too. */
-    private boolean exhausted;
+    /**
+     * Whether the budget has refused an eviction while another pod was starting. The budget would refuse further
+     * evictions too, so this pass tries no more.
+     */
+    private boolean budgetExhausted;
 
     PodEvictor(Kubernetes kubernetes, EvictionSettings settings, LoopListener listener, Clock clock) {
         this.kubernetes = kubernetes;
@@ -44,7 +50,7 @@ final class PodEvictor {
         this.clock = clock;
     }
 
-    /** Returns empty if the pod was evicted, or else a wait or a refusal. */
+    /** Returns empty if the pod was evicted or deleted. Otherwise it returns the wait or the refusal to report. */
     Optional<Decision> evict(Reconciliation r, Wish wish, Decision.Act act) throws KubernetesException {
         try {
             Optional<Decision> instead = request(r, wish, (Step.EvictPod) act.step());
@@ -67,7 +73,7 @@ final class PodEvictor {
         Decision awaitOthers = Decisions.wait(
                 Reason.EvictingPods,
                 "pod " + step.pod() + " is evicted when its budget allows it; other pods are starting");
-        if (exhausted) {
+        if (budgetExhausted) {
             return Optional.of(awaitOthers);
         }
         if (!admit(namespace, pod)) {
@@ -78,8 +84,8 @@ final class PodEvictor {
         if (eviction.answer() != EvictionResult.Answer.REFUSED_BY_BUDGET) {
             return Optional.empty();
         }
-        exhausted = evicted || new RequestedEviction(wish).awaitsStart(step.purpose());
-        if (exhausted) {
+        budgetExhausted = evicted || new RequestedEviction(wish).awaitsStart(step.purpose());
+        if (budgetExhausted) {
             return Optional.of(awaitOthers);
         }
         MaintenanceRequest worker = wish.asked().root();
@@ -97,7 +103,7 @@ final class PodEvictor {
         String message = "pod " + step.pod() + " cannot be evicted: " + eviction.message() + ". It serves nothing";
         return Optional.of(
                 lasts
-                        ? Decisions.refuse(Reason.BudgetRefuses, message + nextStep(worker))
+                        ? Decisions.refuse(Reason.BudgetRefuses, message + advice(worker))
                         : Decisions.wait(Reason.BudgetRefuses, message + outlook(worker)));
     }
 
@@ -106,8 +112,10 @@ final class PodEvictor {
     }
 
     /**
-     * Notes the eviction as the webhook does, and returns whether the pod is still closed. A maintenance opens a pod before it reads that
-     * note. So either the eviction is not sent, or the pod takes nothing over while it may be under way.
+     * Records the coming eviction on the pod, as the webhook does, and returns whether the pod is still in maintenance.
+     * A maintenance that ends does the reverse: it first takes the pod out of maintenance, and then looks for a
+     * recorded eviction. So either the eviction is not sent, or the node takes over no data while the eviction may be
+     * under way.
      */
     private boolean admit(String namespace, PodFacts pod) throws KubernetesException {
         kubernetes.recordAdmission(namespace, pod, Optional.of(clock.instant()));
@@ -122,8 +130,11 @@ final class PodEvictor {
         return worker.wants() ? ". The operator tries again" : ifItLasts + "the pod returns to service where it is";
     }
 
-    /** The advice is not to delete the pod, because the pod may serve again by the time that somebody follows it. */
-    private static String nextStep(MaintenanceRequest worker) {
+    /**
+     * Returns the advice for a budget that keeps refusing. The advice never suggests deleting the pod, because the pod
+     * may serve again by the time that somebody follows it.
+     */
+    private static String advice(MaintenanceRequest worker) {
         return worker.wants()
                 ? ". The operator does not delete it, and continues when the budget allows the eviction. Bring back the other pods "
                         + "that the budget counts, or let the budget allow more"

@@ -27,7 +27,10 @@ record PodLoop(
         LoopListener listener,
         Pace pace) {
 
-    /** Looks for stale clients, and releases the pod if that is all that is left to do. {@link #carryOut} reports it later. */
+    /**
+     * Looks for stale clients, and releases the pod if its maintenance needs no further step. {@link #carryOut} writes
+     * the status later in the pass.
+     */
     PodPlan labelEarly(Reconciliation r, PodPlan plan) throws KubernetesException {
         PodPlan checked = plan.deferred() ? plan : staleClients.check(r, plan);
         if (!checked.grants() || checked.decision().reason() != Reason.InMaintenance) {
@@ -37,7 +40,7 @@ record PodLoop(
             new DrainableLabeler(kubernetes).grant(r, checked);
             return checked.granted();
         } catch (KubernetesException e) {
-            // the next attempt of this pass meets the same refusal, and reports it
+            // Ignore a forbidden write here. carryOut tries the same write later in this pass, and reports the refusal.
             e.unlessForbidden();
             return checked;
         }
@@ -59,9 +62,10 @@ record PodLoop(
     }
 
     /**
-     * A pod without a NodeMaintenance has no status, and takes no step.
+     * Sets or removes the {@code drainable} label of a pod that has no NodeMaintenance of its own. Such a pod has no
+     * status to write, and takes no step.
      *
-     * @param r that of the pod's worker
+     * @param r the reconciliation of the maintenance of the pod's worker
      */
     PodPlan label(Reconciliation r, PodPlan plan) throws KubernetesException {
         DrainableLabeler labeler = new DrainableLabeler(kubernetes);
@@ -70,7 +74,10 @@ record PodLoop(
         return plan;
     }
 
-    /** The webhook holds the operator's own eviction too, so the label comes first. */
+    /**
+     * Releases the pod, and then evicts it. The release comes first, because the webhook also holds the evictions that
+     * the operator sends.
+     */
     private ReconcileResult evict(Reconciliation r, PodPlan plan, PodEvictor evictor) throws KubernetesException {
         LeaseGuard.Admission admission = leases.admit(r, plan.decision());
         if (admission.deferred().isPresent() || kubernetes.hasLaterGeneration(r.resource())) {
@@ -86,7 +93,7 @@ record PodLoop(
                 : ReconcileResult.after(pace.afterStep());
     }
 
-    /** A release that has ended is withdrawn all the same. */
+    /** Leaves the plan to the next pass. A release that is no longer safe is still withdrawn in this pass. */
     private ReconcileResult defer(Reconciliation r, PodPlan plan) throws KubernetesException {
         if (r.request().releases() && plan.decision() instanceof Decision.Act act) {
             labelReportAndAct(r, plan.with(new Decision.Wait(act.reason(), act.message(), act.gates())));
@@ -125,7 +132,7 @@ record PodLoop(
             return ReconcileResult.after(pace.waiting());
         }
         if (plan.decision().reason() == Reason.CountingSlots && r.request().restsOnCount()) {
-            // a periodic recount leaves the status as it is
+            // The periodic recount of the slots' contents does not replace the result of the last count in the status.
             return plan.decision() instanceof Decision.Act ? act(r, plan, phase) : later(r, plan, phase);
         }
         PodReporter.Report report = reporter.prepare(r, plan, phase);
@@ -136,11 +143,12 @@ record PodLoop(
         if (deferred.isPresent()) {
             return deferred.get();
         }
-        // the progress is stored before the step, because the next process learns of a requested failover only from it
+        // Store the progress before the step. If this process is killed, the next process learns only from the stored
+        // progress that a failover was requested.
         boolean written = reporter.publish(r, report);
         if (decision instanceof Decision.Act && kubernetes.hasLaterGeneration(r.resource())) {
-            // the request has changed since the pass read it; the answer to a status write shows that even if the watch
-            // lags
+            // Skip the step, because someone has changed the spec since this pass read it. The API server's answer to
+            // the status write shows the new generation even if the watch lags.
             return ReconcileResult.after(pace.afterStep());
         }
         listener.decided(r.resource(), decision);
@@ -148,7 +156,7 @@ record PodLoop(
             return act(r, plan, phase);
         }
         ReconcileResult result = rest(r, report, written);
-        // other maintenances may have waited for this one to get so far
+        // Run the next pass at once, because other maintenances of the cluster may have waited for this progress.
         if (report.progress().isPresent() && !plan.situation().peers().isEmpty()) {
             return new ReconcileResult(pace.afterStep(), result.released());
         }
@@ -160,14 +168,17 @@ record PodLoop(
                 plan.atMost(pace.next(plan.decision(), phase.waited(r.now()), plan.working()), r.now()));
     }
 
-    /** Gives the Lease up if nothing is under way, and the resource if the maintenance has ended. */
+    /**
+     * Handles a decision that has no step. It gives the Lease up if no work is under way, and lets the finalizer be
+     * removed if the maintenance has ended.
+     */
     private ReconcileResult rest(Reconciliation r, PodReporter.Report report, boolean written)
             throws KubernetesException {
         PodPlan plan = report.plan();
         Decision decision = plan.decision();
         boolean underWay = decision instanceof Decision.Wait
                 || (report.skipped() && r.request().wants())
-                || (decision.reason() == Reason.InMaintenance && isLeaving(plan.situation()));
+                || (decision.reason() == Reason.InMaintenance && isBeingReplaced(plan.situation()));
         if (!plan.working() && (!underWay || StallDetector.standsStill(r, report.phase(), pace))) {
             r.lease().leave(r.name());
         }
@@ -176,7 +187,7 @@ record PodLoop(
                     && Outcomes.differ(r.resource(), report.status())
                     && !Outcomes.noted(
                             r.resource(), kubernetes.maintenances(r.namespace().name()));
-            return unnoted ? ReconcileResult.after(pace.waiting()) : release(r, plan);
+            return unnoted ? ReconcileResult.after(pace.waiting()) : finishEnded(r, plan);
         }
         Duration usual = pace.next(decision, report.phase().waited(r.now()), plan.working());
         Optional<ReadyMonitor.Scope> scope = plan.seen()
@@ -187,8 +198,12 @@ record PodLoop(
         return new ReconcileResult(plan.atMost(delay, r.now()), false, scope);
     }
 
-    /** A drained pod changes several times within seconds. The Lease keeps the other operator process from observing each change too. */
-    private static boolean isLeaving(Situation s) {
+    /**
+     * Returns whether the pod of an automatic maintenance was asked to stop, or is not ready. Such a pod changes
+     * several times within seconds. This process keeps the Lease meanwhile, so that the other operator process does not
+     * also observe the cluster after each change.
+     */
+    private static boolean isBeingReplaced(Situation s) {
         return s.automatic().isPresent()
                 && s.pod()
                         .filter(pod -> pod.ready() && pod.leave().request().isEmpty())
@@ -199,7 +214,7 @@ record PodLoop(
     private ReconcileResult act(Reconciliation r, PodPlan plan, Phase phase) throws KubernetesException {
         Decision.Act act = (Decision.Act) plan.decision();
         if (act.changes() && !r.lease().holdsFor(r.name())) {
-            // writing the status took so long that another process may have the Lease
+            // The write of the status took so long that another process may hold the Lease by now.
             return ReconcileResult.after(pace.waiting());
         }
         r.memory().forcedOpening().progress(act.step(), r.now());
@@ -223,13 +238,14 @@ record PodLoop(
         return ReconcileResult.after(pace.next(wait, phase.waited(r.now()), false));
     }
 
-    private ReconcileResult release(Reconciliation r, PodPlan plan) {
+    private ReconcileResult finishEnded(Reconciliation r, PodPlan plan) {
         r.memory().resetDeadlines();
         listener.gone(r.namespace().name(), r.name());
         if (plan.decision().reason() != Reason.HeldByOthers) {
             r.namespace().workers().forget(r.request().pod());
         }
-        // an end without restoration does not wait for the pod's readiness gate, but the status has to follow it
+        // A maintenance that ends without a restore does not wait until the pod's readiness gate is in service again.
+        // Keep checking, so that the status shows when the gate changes.
         boolean outOfService = plan.situation()
                 .pod()
                 .filter(pod -> pod.inService().declared() && pod.inService() != InServiceGate.IN_SERVICE)

@@ -14,10 +14,10 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * A decision for a pod, and what it rests on.
+ * Holds the decision for one pod in one pass, together with the input of that decision.
  *
- * @param wish empty if nothing could be observed
- * @param deferred the decision is not carried out, and the next pass makes it again
+ * @param wish the input of the decision; empty if the cluster could not be observed
+ * @param deferred whether this pass skips the decision, so that the next pass decides again
  * @param clientCheck when the clients of the node have to be checked again
  */
 record PodPlan(
@@ -43,7 +43,9 @@ record PodPlan(
         return effect.filter(Effect::grants).isPresent();
     }
 
-    /** Returns the plan after its pod has got the label. */
+    /**
+     * Returns this plan for a pod that has just got its {@code drainable} label, so that the label is not set again.
+     */
     PodPlan granted() {
         return new PodPlan(
                 wish,
@@ -89,7 +91,10 @@ record PodPlan(
         return details.decision();
     }
 
-    /** Returns whether slots are being counted or moved, which takes as long as there is data. */
+    /**
+     * Returns whether slots are being counted or moved. That work has no time limit, because it depends on the amount
+     * of data.
+     */
     boolean working() {
         return situation().slots().working().isPresent();
     }

@@ -17,19 +17,24 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Tells {@link ReleasePlanner} how far the request for a pod is, whoever has made it. It is a pure function.
+ * Decides whether a pod may be released, for manual and automatic maintenances alike. It works out how far the
+ * maintenance is, and then asks {@link ReleasePlanner}. It is a pure function.
  *
- * @param waited for how long the reason of the decision has lasted
+ * @param waited for how long the maintenance has had its present reason
  */
 record PodRelease(MaintenanceRequest asked, Duration waited, Instant now) {
-    /** The StatefulSet controller deletes a pod 0.1 seconds after its label (measured). Clients need it longer, to get their MOVED. */
+    /**
+     * How long a former primary keeps running in a rolling update, so that its clients get their MOVED replies. The
+     * StatefulSet controller deletes a pod 0.1 seconds after the pod is released (measured), which is too soon for
+     * them.
+     */
     private static final Duration REDIRECT_TIME = Duration.ofSeconds(2);
 
     static PodRelease of(Wish wish) {
         return new PodRelease(wish.asked(), wish.waited(), wish.now());
     }
 
-    /** Returns whether the pod is to get the label now. */
+    /** Returns whether the pod is to get the {@code drainable} label now. */
     boolean grants(Situation seen, Decision decision) {
         return seen.pod().filter(pod -> !pod.leave().drainable()).isPresent()
                 && !asked.dryRun()
@@ -37,7 +42,10 @@ record PodRelease(MaintenanceRequest asked, Duration waited, Instant now) {
                 && holds(seen, decision);
     }
 
-    /** A member may restart without its files. Only a snapshot leads its successor back into its shard. */
+    /**
+     * Returns whether a snapshot has to be taken before the pod is released. A cluster node may restart without its
+     * files, and the operator can then return the new node to its shard only with a snapshot.
+     */
     static boolean needsSnapshot(Situation seen) {
         return seen.recorded().isEmpty()
                 && seen.target()
@@ -45,9 +53,10 @@ record PodRelease(MaintenanceRequest asked, Duration waited, Instant now) {
                         .isPresent();
     }
 
-    /** Returns whether a release is right at this moment. */
+    /** Returns whether the pod may stop at this moment, whether or not it has the label yet. */
     boolean holds(Situation seen, Decision decided) {
-        // the worker may wait for another pod or for copies of this shard, so the pod is judged as if it left alone
+        // The worker as a whole may still wait for another pod, or for copies of this shard. That wait need not hold
+        // this pod, so decide as if only this pod stopped.
         Decision decision = decided.reason() == Reason.WaitingForRelease
                 ? EnterPlanner.decide(seen, asked.toPlan(now).in(Scope.MOVE))
                 : decided;
@@ -72,14 +81,20 @@ record PodRelease(MaintenanceRequest asked, Duration waited, Instant now) {
                 : ReleaseRequest.Progress.UNDER_WAY;
     }
 
-    /** The steps of another maintenance make the servers disagree for seconds, which stalls a worker only in passing. */
+    /**
+     * Returns whether the worker's maintenance is stalled while no unrelated maintenance of the cluster is taking
+     * steps. Such steps make the servers disagree for seconds, which stalls the worker's maintenance only briefly.
+     */
     private boolean isBehindStalledWorker(Situation seen) {
         return asked.root().stage().stalled()
                 && seen.peers().stream()
                         .noneMatch(peer -> peer.begun() && !peer.settled() && !peer.is(Peer.Is.SIBLING));
     }
 
-    /** The pods of a worker are released together. A pod that stops or starts makes the servers disagree, which delays a failover. */
+    /**
+     * Returns whether another pod of the same worker still has to hand over its slots. The pods of a worker are
+     * released together, because a pod that stops or starts makes the servers disagree, which delays a failover.
+     */
     private static boolean awaitsFailoverOfSibling(Situation seen) {
         return seen.peers().stream()
                 .filter(peer -> peer.is(Peer.Is.SIBLING) && peer.is(Peer.Is.ENTERING))

@@ -23,9 +23,11 @@ import java.util.Optional;
 /** Stores the progress of a pod's maintenance, and publishes its status. */
 record PodReporter(Kubernetes kubernetes, LoopListener listener, Pace pace) {
     /**
-     * @param plan the given one, or the refusal that gives the maintenance up
-     * @param progress present if it has to be stored
-     * @param skipped the status is not written yet
+     * What a pass is about to write for the maintenance of a pod.
+     *
+     * @param plan the original plan, or a plan with the refusal that gives the maintenance up
+     * @param progress present if the progress has to be stored
+     * @param skipped whether {@link StatusLimit} postpones the write of the status
      */
     record Report(
             PodPlan plan,
@@ -89,7 +91,10 @@ record PodReporter(Kubernetes kubernetes, LoopListener listener, Pace pace) {
         return written;
     }
 
-    /** Returns whether {@code Ready} may stay while gossip spreads. It may not if the machine could hold a needed copy by now. */
+    /**
+     * Returns whether {@code Ready} may stay true for a few seconds while the servers disagree until their gossip has
+     * spread. It must not stay true if the worker might hold a needed copy of a shard by now.
+     */
     boolean viewsSettle(Reconciliation r, PodPlan plan, Phase phase) {
         if (!r.request().isReady()
                 || plan.situation().hasLeft()

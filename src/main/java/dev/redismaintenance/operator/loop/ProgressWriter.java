@@ -13,16 +13,22 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Stores the {@link ProgressRecord} of a request. It runs before the status is written, and before the step. */
+/**
+ * Stores the {@link ProgressRecord} of a maintenance. Callers store the record before they write the status, and before
+ * they take a step.
+ */
 record ProgressWriter(Kubernetes kubernetes) {
 
     private static final Logger LOG = LoggerFactory.getLogger(ProgressWriter.class);
 
     /**
-     * Returns whether the record has to be stored now. Others act on the stage, on a failover, and on whether a pod has left. Short steps
-     * on a pod that serves elsewhere do not concern them. The other facts can be observed again, so they wait for the next status.
+     * Returns whether the record has to be stored now. A new stage, a requested failover, and a pod's move to or from
+     * its worker are stored at once, because other maintenances and processes act on them. They do not act on the short
+     * steps of a pod that serves on another worker. All other facts can be observed again, so they are stored with the
+     * next status.
      *
-     * @param withStatus a status follows, which would count as that of an earlier version if no record existed
+     * @param withStatus whether the caller writes a status next. The record is then stored after any change, because a
+     *     status without a record would be mistaken for the work of an earlier version of the operator
      */
     static boolean isDue(Reconciliation r, ProgressRecord next, boolean withStatus) {
         MaintenanceRequest asked = r.request();
@@ -35,7 +41,8 @@ record ProgressWriter(Kubernetes kubernetes) {
         ProgressRecord before = asked.progress();
         boolean ordinary =
                 before.is(Fact.SERVES) && next.is(Fact.SERVES) && next.stage() == Stage.ENTERING && asked.isAnswered();
-        // once the owner is deleted too, CascadingDeletion needs the record to tell who has deleted this one
+        // Store at once that a deleted maintenance of a pod begins to end. If the worker's NodeMaintenance is deleted
+        // too, CascadingDeletion needs the record to know that the garbage collector did not delete this resource.
         boolean beginsToReturn = asked.isDeleted()
                 && asked.owner().isPresent()
                 && asked.spec().getMode().enters()
@@ -47,10 +54,15 @@ record ProgressWriter(Kubernetes kubernetes) {
                         && Stream.of(Fact.LEFT, Fact.SERVES).anyMatch(fact -> before.is(fact) != next.is(fact)));
     }
 
-    /** A refused write stops a maintenance on its way in. It must keep neither a refusal from being reported, nor a pod from returning. */
+    /**
+     * Stores the record. If the API server forbids the write, the exception stops a maintenance that is taking its pod
+     * out of service. In the other cases the failure is only logged, so that a refusal is still reported, and a pod
+     * still returns to service.
+     */
     void write(Reconciliation r, ProgressRecord next) throws KubernetesException {
         if (next.stage().stalled() && r.memory().errors().statusForbidden()) {
-            // each pass tries the step's status again, so the record would change twice in each
+            // The API server forbids writes of the status. Each pass first tries the status of its step and then
+            // stalls, so storing the stall would change the record twice in every pass.
             return;
         }
         try {

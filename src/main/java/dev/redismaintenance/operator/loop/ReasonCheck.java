@@ -17,17 +17,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a NodeMaintenance that the operator has created from working without a reason. A backup restores such resources with new UIDs, and
- * without their owners and status.
+ * Keeps a NodeMaintenance that the operator has created from running when its cause no longer exists. That happens
+ * after a restore from a backup, which recreates such resources with new UIDs, and without their owners and status.
  *
  * <ol>
- * <li>One that was created for a pod of a worker ends if its owner does not exist.</li>
- * <li>Any other automatic one starts only while the check for drains sees its request. Otherwise that check ends it. The maintenance for
- *     a deletion has the time of its request itself.</li>
- * <li>The restored snapshot of an automatic one is discarded. Roles and slots may have been changed on purpose since the backup.</li>
+ * <li>A NodeMaintenance that was created for a pod of a worker ends if the NodeMaintenance of that worker does not
+ *     exist.</li>
+ * <li>Any other automatic maintenance starts only while {@code DrainLoop} sees a
+ *     request for its worker or pod. Without a request, that class ends the maintenance. The maintenance for a deletion
+ *     is exempt, because it stores the time of its request itself.</li>
+ * <li>The snapshot of an automatic maintenance is discarded if it comes from a backup. Someone may have changed roles
+ *     and slots on purpose since the backup.</li>
  * </ol>
  *
- * @param checksDrains whether this process runs the check for drains
+ * @param checksDrains whether this process checks for drains and updates
  */
 record ReasonCheck(Kubernetes kubernetes, Pace pace, boolean checksDrains) {
     private static final Logger LOG = LoggerFactory.getLogger(ReasonCheck.class);
@@ -42,7 +45,8 @@ record ReasonCheck(Kubernetes kubernetes, Pace pace, boolean checksDrains) {
         if (awaitsRequest(r) || r.lease().take(r.name()).isPresent()) {
             return ReconcileResult.after(pace.waiting());
         }
-        // the cache may lack the owner, or a maintenance that uses the snapshot
+        // Read from the API server before deleting anything. The cache may lack the owner, or another maintenance that
+        // uses the snapshot.
         kubernetes.refreshMaintenances(r.namespace().name());
         if (!r.pass().listed().equals(kubernetes.maintenances(r.namespace().name()))) {
             return ReconcileResult.after(pace.afterStep());
@@ -80,7 +84,11 @@ record ReasonCheck(Kubernetes kubernetes, Pace pace, boolean checksDrains) {
                 && (wouldRestoreMarkedSnapshot(r) || !unmarkedSnapshots(r).isEmpty());
     }
 
-    /** The pod's label leads to that snapshot, and the end removes both. */
+    /**
+     * Returns whether the end of this maintenance would restore roles and slots from a snapshot that comes from a
+     * backup, and that the pod's maintenance label names. {@link #end} does not delete that snapshot, because the
+     * normal end of the maintenance removes both the snapshot and the label.
+     */
     private boolean wouldRestoreMarkedSnapshot(Reconciliation r) throws KubernetesException {
         if (!mayBeRestoredCopy(r.request()) || r.resource().getSpec().isSkipShardsRestore()) {
             return false;
@@ -91,7 +99,10 @@ record ReasonCheck(Kubernetes kubernetes, Pace pace, boolean checksDrains) {
                         .noneMatch(s -> s.name().equals(mark.get().snapshot()) && isInUse(s, r));
     }
 
-    /** The next maintenance of the pod would take these for the state to restore. */
+    /**
+     * Returns the unused snapshots of this maintenance that the pod's label does not name. They have to be deleted, or
+     * the next maintenance of the pod would restore their outdated state.
+     */
     private List<String> unmarkedSnapshots(Reconciliation r) throws KubernetesException {
         if (!mayBeRestoredCopy(r.request())) {
             return List.of();

@@ -5,11 +5,12 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * What follows for one resource after a pass.
+ * Says what has to happen with one NodeMaintenance after a reconciliation pass.
  *
- * @param again the longest time until its next pass
- * @param released the maintenance has ended and nothing is left to undo, so a deleted resource may go
- * @param monitored what its {@code Ready} depends on
+ * @param again the longest time until the next pass for the resource
+ * @param released whether the maintenance has ended and nothing is left to undo, so that the finalizer of a deleted
+ *     resource may be removed
+ * @param monitored the servers and pods to watch until the next pass, because {@code Ready} depends on them
  */
 record ReconcileResult(Duration again, boolean released, Optional<ReadyMonitor.Scope> monitored) {
     ReconcileResult(Duration again, boolean released) {

@@ -8,7 +8,10 @@ import dev.redismaintenance.operator.underway.NamespaceLease;
 import java.time.Instant;
 import java.util.List;
 
-/** One resource in one pass. */
+/**
+ * Holds one NodeMaintenance during one reconciliation pass, with its parsed request and what this process remembers
+ * about it.
+ */
 record Reconciliation(Pass pass, NodeMaintenance resource, MaintenanceRequest request, ResourceMemory memory) {
     static Reconciliation of(Pass pass, NodeMaintenance resource) {
         ResourceMemory memory = pass.namespace().of(resource);

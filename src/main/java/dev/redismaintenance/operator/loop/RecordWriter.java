@@ -15,10 +15,13 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** Writes the snapshot of a pod, and the requests in it. A pod has one live snapshot, except for the moment in which that is renewed. */
+/**
+ * Writes the snapshot of a pod, including the list of the maintenances that use the snapshot. A pod has only one
+ * snapshot in use, except for the moment in which a new snapshot replaces the old one.
+ */
 record RecordWriter(Kubernetes kubernetes, String namespace) {
 
-    /** Stores the first snapshot of a pod, or renews the live one. */
+    /** Stores the first snapshot of a pod, or replaces the snapshot in use with a renewed snapshot. */
     void admit(MaintenanceRequest asked, Observation seen, Instant now) throws KubernetesException {
         Placement present = placement(asked, seen, now);
         Optional<LiveSnapshot> live = seen.live();
@@ -36,7 +39,7 @@ record RecordWriter(Kubernetes kubernetes, String namespace) {
         kubernetes.deleteSnapshot(namespace, earlier.name());
     }
 
-    /** Returns the cluster as it would stand without the other maintenances. */
+    /** Returns the roles and slots that the cluster would have without the changes of the other maintenances. */
     static Placement placement(MaintenanceRequest asked, Observation seen, Instant now) {
         Situation s = seen.situation();
         Request request = seen.request(now);
@@ -51,12 +54,15 @@ record RecordWriter(Kubernetes kubernetes, String namespace) {
                 .without(seen.others())
                 .withGuestsHome(seen.guests())
                 .withSparesHome(s.lent(), seen.others())
-                // a spare may have got its ID after the snapshot of its borrower
+                // A borrowed spare may have got its node ID only after the borrowing maintenance took its snapshot.
                 .withLoans(seen.loans())
                 .beside(seen.going(), s.lent(), seen.others());
     }
 
-    /** Makes the one write that is due next. */
+    /**
+     * Makes one write that brings the pod closer to having a single, current snapshot. It deletes a replaced snapshot,
+     * stores the list of maintenances, or merges two snapshots.
+     */
     void update(LiveSnapshot live) throws KubernetesException {
         Optional<String> replaced = live.surplus().stream()
                 .map(other -> other.snapshot().name())
@@ -78,7 +84,10 @@ record RecordWriter(Kubernetes kubernetes, String namespace) {
         }
     }
 
-    /** The request has given the spares and the slots back. It leaves the record last, so that an interrupted step is repeated. */
+    /**
+     * Removes a maintenance from the snapshot, after the maintenance has given back its spares and slots. The entry of
+     * the maintenance is removed last, so that the step is repeated if the operator is killed in between.
+     */
     void leave(LiveSnapshot live, String uid) throws KubernetesException {
         Snapshot snapshot = live.snapshot();
         if (!snapshot.transfers().isEmpty()) {

@@ -25,14 +25,20 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Confirms a release with the servers at the moment of a request, so that the operator's label alone lets no pod go. */
+/**
+ * Confirms with the Redis servers that a released pod may still stop, at the moment when the webhook is asked. The
+ * {@code drainable} label that the operator has set is therefore never enough to let a pod stop.
+ */
 public record ReleaseCheck(Kubernetes kubernetes, ShardSurvey shards, Clock clock) {
 
     private static final Logger LOG = LoggerFactory.getLogger(ReleaseCheck.class);
 
     private static final String SLOW_SERVERS = ". If its servers are only slow, raise the webhook's timeoutSeconds";
 
-    /** Returns why the released pod has to stay, as a clause after "because". It waits for no server beyond the deadline. */
+    /**
+     * Returns why the released pod must keep running, as a clause that follows "because". Returns empty if the pod may
+     * stop. The method waits for no server beyond the deadline.
+     */
     public Optional<String> objection(String namespace, PodFacts pod, LeaveRequest.Kind kind, Instant deadline)
             throws KubernetesException {
         List<MaintenanceRequest> all = maintenances(namespace, pod);
@@ -54,9 +60,10 @@ public record ReleaseCheck(Kubernetes kubernetes, ShardSurvey shards, Clock cloc
     }
 
     /**
-     * Withdraws each release that no maintenance watches over any more, and removes old notes of admissions.
+     * Removes the {@code drainable} label from each released pod that no longer has a maintenance. It also removes the
+     * webhook's note of an allowed eviction, once that eviction can no longer happen.
      *
-     * @param pods by namespace, as they are cached
+     * @param pods the cached pods, by namespace
      */
     public void removeLeftovers(Map<String, List<PodFacts>> pods) {
         pods.forEach((namespace, all) -> all.forEach(pod -> {
@@ -87,7 +94,10 @@ public record ReleaseCheck(Kubernetes kubernetes, ShardSurvey shards, Clock cloc
         }
     }
 
-    /** A list without the pod's maintenance is read again, because another process may have created that a moment ago. */
+    /**
+     * Returns the maintenances of the namespace. It asks the API server if the cache has no maintenance for the pod,
+     * because another operator process may have created that maintenance a moment ago.
+     */
     private List<MaintenanceRequest> maintenances(String namespace, PodFacts pod) throws KubernetesException {
         List<MaintenanceRequest> cached = requests(namespace);
         if (maintenanceOf(pod, cached).isPresent()) {
@@ -101,7 +111,11 @@ public record ReleaseCheck(Kubernetes kubernetes, ShardSurvey shards, Clock cloc
         return MaintenanceRequest.of(CascadingDeletion.ignoredIn(kubernetes.maintenances(namespace)));
     }
 
-    /** A pod without a mark is released only if it was asked to leave, for its own maintenance or that of its worker. */
+    /**
+     * Returns the maintenance that is responsible for the release of the pod. A pod without the maintenance label can
+     * be released only if it was asked to stop. Its own maintenance or the maintenance of its worker is then
+     * responsible.
+     */
     private static Optional<MaintenanceRequest> maintenanceOf(PodFacts pod, List<MaintenanceRequest> all) {
         Stream<MaintenanceRequest> candidates = pod.mark().isPresent()
                 ? all.stream().filter(m -> names(m, pod) && (m.holds() || Children.isMarkedBy(m.name(), pod)))

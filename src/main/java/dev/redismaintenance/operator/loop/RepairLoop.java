@@ -28,18 +28,22 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * The part of a {@link ClusterPass} that repairs the placement. It begins nothing while a maintenance or an update concerns the cluster.
- * It holds the Lease only for a step, because the stored record tells another process how to continue.
+ * Repairs the placement of a cluster, as one part of a {@link ClusterPass}. It begins no repair while a maintenance or
+ * a rolling update affects the cluster. It holds the Lease only for the time of one step, because another process can
+ * continue from the stored record.
  */
 record RepairLoop(RepairSurvey survey, RepairRunner runner, Pace pace) {
     private static final Logger LOG = LoggerFactory.getLogger(RepairLoop.class);
 
-    /** A drain that arrives during a swap waits so long at most until the repair notices it. */
+    /**
+     * The time between two passes while a repair changes the cluster. A drain that begins meanwhile waits at most this
+     * long until the repair notices it.
+     */
     private static final Duration WHILE_CHANGING = Duration.ofSeconds(1);
 
     private static final Duration WHILE_REFUSED = Duration.ofSeconds(30);
 
-    /** Returns whether it has changed the cluster. The maintenances then need a new observation. */
+    /** Returns whether the repair has changed the cluster. The maintenances then need a new observation. */
     boolean run(Pass pass, ClusterMemory cluster, ServerAnswers answers, PassResult result) {
         NamespaceMemory namespace = pass.namespace();
         WorkItem item = new WorkItem.Cluster(namespace.name(), cluster);
@@ -50,7 +54,8 @@ record RepairLoop(RepairSurvey survey, RepairRunner runner, Pace pace) {
                 changed |= namespace.itemOf(request.pods()).equals(item)
                         && repair(pass, cluster, request, answers, result);
             } catch (KubernetesException e) {
-                // the check of the cluster writes the same resource, and the cache may lack the last record
+                // A conflict is normal here. The periodic check of the cluster writes the same ProtectedCluster, and
+                // the cache may lack the last record of the repair.
                 LOG.atLevel(e.conflict() ? Level.DEBUG : Level.WARN)
                         .log("the repair of the placement tries again: {}", e.getMessage());
                 result.again(e.conflict() ? pace.waiting() : pace.refused());
@@ -72,7 +77,7 @@ record RepairLoop(RepairSurvey survey, RepairRunner runner, Pace pace) {
         if (busy.isPresent()
                 && record.change().isEmpty()
                 && record.recentFailover(pass.now()).isEmpty()) {
-            // the next verdict asks for a pass again
+            // No retry is scheduled here, because the next periodic check of the cluster asks for a new pass.
             cluster.repair().disturbed();
             return false;
         }
@@ -104,7 +109,11 @@ record RepairLoop(RepairSurvey survey, RepairRunner runner, Pace pace) {
         return known.identify(view, Set.of(), assumed, now);
     }
 
-    /** The failover in the record may be that of another process, and the maintenances of this pass have to wait for it too. */
+    /**
+     * Adds what this process remembers of the cluster to the situation. It also remembers the failover in the stored
+     * record as pending. Another process may have requested that failover, and the maintenances of this pass have to
+     * wait for it too.
+     */
     private static RepairSituation withMemory(RepairSituation s, ClusterMemory cluster) {
         PendingFailovers failovers = cluster.failovers();
         s.record()

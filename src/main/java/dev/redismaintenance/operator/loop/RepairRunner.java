@@ -51,7 +51,8 @@ record RepairRunner(Kubernetes kubernetes, Servers servers, SubscriberCloser sub
                             namespace.name(), podsOfShards(act, seen.situation().view()))) {
                 return false;
             }
-            // the write names the version that was read, so no step follows from an outdated record
+            // The write fails if the resource has changed since it was read, so no step follows from an outdated
+            // record.
             kubernetes.recordRepair(namespace.name(), request.report(), act.record());
             return act.step().isEmpty()
                     || (namespace.lease().holds() && send(namespace.name(), request, seen, cluster, act));
@@ -68,7 +69,10 @@ record RepairRunner(Kubernetes kubernetes, Servers servers, SubscriberCloser sub
         }
     }
 
-    /** Returns the pods of the shards in which the step changes a role. One of them may have just been asked to leave. */
+    /**
+     * Returns the pods of the shards in which the step changes a role. The caller reads these pods again, because one
+     * of them may have just been asked to stop.
+     */
     private static List<PodFacts> podsOfShards(RepairDecision.Act act, ClusterView view) {
         Stream<NodeId> nodes = act.step().stream().flatMap(step -> switch (step) {
             case Step.Handover handover -> Stream.of(handover.to());
@@ -132,7 +136,9 @@ record RepairRunner(Kubernetes kubernetes, Servers servers, SubscriberCloser sub
         }
     }
 
-    /** Closes the connections whose shard channels an earlier step has ended. */
+    /**
+     * Closes the client connections that have lost their sharded subscriptions through an earlier step of the repair.
+     */
     void closeEndedSubscribers(
             NamespaceMemory namespace, RepairRequest request, RepairSurvey.Seen seen, ClusterMemory cluster) {
         Map<NodeId, ShardSubscribers> noted = cluster.repair().subscribers();
@@ -146,7 +152,10 @@ record RepairRunner(Kubernetes kubernetes, Servers servers, SubscriberCloser sub
         }
     }
 
-    /** An event that cannot be written must not keep a shard from its replica. */
+    /**
+     * Publishes the event, and only logs a failure. A failed event must not interrupt the repair while a shard lacks
+     * its replica.
+     */
     private void publish(String namespace, RepairRequest request, Kubernetes.Event event) {
         try {
             for (PodFacts pod : request.pods().stream().limit(1).toList()) {

@@ -19,11 +19,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides whether a pod is evicted now. The maintenance of its worker asks for that in its {@link EvictionNotes}. This is a pure function.
+ * Decides whether the operator evicts a pod now. The maintenance of the pod's worker asks for evictions in its
+ * {@link EvictionNotes}. This is a pure function.
  */
 record RequestedEviction(Wish wish) {
 
-    /** Returns the eviction in place of a decision to rest, if the pod may stop while its worker stays. */
+    /**
+     * Replaces the decision with an eviction if the pod needs no further step and its eviction was requested. The
+     * safety checks must pass for the case that only this pod stops, while its worker keeps running.
+     */
     Decision insteadOf(Decision decided) {
         Situation s = wish.situation();
         boolean rests = decided.reason() == Reason.InMaintenance || decided.reason() == Reason.WaitingForRelease;
@@ -51,14 +55,18 @@ record RequestedEviction(Wish wish) {
                 alone.gates());
     }
 
-    /** Returns whether another pod of the worker was evicted for the same purpose, and may soon count for its budget again. */
+    /**
+     * Returns whether another pod of the worker was evicted for the same purpose and is still starting. The
+     * PodDisruptionBudget may allow the next eviction once that pod is ready.
+     */
     boolean awaitsStart(Purpose purpose) {
         return notes().stream()
                 .filter(note -> note.purpose() == purpose && !isOfPod(note))
                 .anyMatch(note -> {
                     Optional<PodFacts> pod =
                             Optional.ofNullable(wish.seen().pods().get(note.pod()));
-                    // a pod that fits on no other worker does not start, and the budget would refuse for ever
+                    // Wait less long for a pod that is not scheduled. If it fits on no other worker, it never starts,
+                    // and the budget refuses for ever.
                     boolean unscheduled = purpose == Purpose.EMPTY
                             && pod.filter(p -> p.kubernetesNode().isEmpty()).isPresent();
                     return pod.filter(p -> !p.terminating()
@@ -84,7 +92,10 @@ record RequestedEviction(Wish wish) {
                 .isPresent();
     }
 
-    /** The spec of the worker has to ask for the eviction too. A note stays when the spec changes, and people can write notes. */
+    /**
+     * Returns whether the present spec of the worker's maintenance still asks for the noted eviction. The note alone is
+     * not enough, because it stays when the spec changes, and because people can edit the annotation.
+     */
     private boolean isDue(EvictionRecord note) {
         MaintenanceRequest worker = wish.asked().root();
         boolean givenUp = notes().stream().anyMatch(other -> other.purpose() == Purpose.GIVEN_UP);

@@ -12,13 +12,16 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Notes the run of a server that needs no further step, so that {@link ChangesByOthers} can tell a later change from a restart. */
+/**
+ * Records the run ID of a Redis server on its NodeMaintenance, once the server needs no further step. With the run ID,
+ * {@link ChangesByOthers} can tell whether a later change comes from a restart of the server or from someone else.
+ */
 record RunRecorder(Kubernetes kubernetes) {
     private static final Logger LOG = LoggerFactory.getLogger(RunRecorder.class);
 
     void update(Reconciliation r, Situation s, Decision decision) throws KubernetesException {
         Optional<ServerRun> noted = RunNotes.of(r.resource());
-        // the run of a pod that is asked to leave ends in a moment, and is not worth a write
+        // The run ID is not worth a write if the pod was asked to stop, because its server ends in a moment.
         boolean rests =
                 (decision.reason() == Reason.InMaintenance || decision.reason().postpones())
                         && s.pod()
@@ -36,7 +39,8 @@ record RunRecorder(Kubernetes kubernetes) {
         try {
             kubernetes.annotateMaintenance(r.resource(), RunNotes.ANNOTATION, RunNotes.text(run.get()));
         } catch (KubernetesException e) {
-            // a refused note must not end the release of the worker
+            // A forbidden write of this annotation must not stall the maintenance, which would withdraw the worker's
+            // release.
             e.unlessForbidden();
             LOG.debug("the run of the server is not noted: {}", e.getMessage());
         }

@@ -32,10 +32,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks for stale clients while the node of a maintenance owns no slots, and withholds its release if the resource asks for that.
+ * Looks for stale clients, which still send commands to a node in maintenance although the node owns no slots. It
+ * delays the release of the pod if the maintenance is configured to wait for such clients.
  *
- * @param clock times each list, because the observation before it can take seconds
- * @param defaultWait applies to a resource without {@code waitForClientsSeconds}
+ * @param clock gives the time of each listing of the clients. The start of the pass would be too early, because the
+ *     observation can take seconds
+ * @param defaultWait the longest wait for a NodeMaintenance without {@code waitForClientsSeconds}
  */
 record StaleClientFinder(Kubernetes kubernetes, Servers servers, Clock clock, Duration defaultWait) {
     private static final Logger LOG = LoggerFactory.getLogger(StaleClientFinder.class);
@@ -113,7 +115,10 @@ record StaleClientFinder(Kubernetes kubernetes, Servers servers, Clock clock, Du
         }
     }
 
-    /** The start of the wait is stored, so that a new process does not begin it again. */
+    /**
+     * Returns the wait for clients. Its start comes from the stored progress, so that the wait does not begin anew when
+     * the operator restarts.
+     */
     private ClientWait waitOf(Reconciliation r, Situation s) {
         NodeMaintenance resource = r.resource();
         Duration limit = Optional.ofNullable(resource.getSpec().getWaitForClientsSeconds())
@@ -126,8 +131,8 @@ record StaleClientFinder(Kubernetes kubernetes, Servers servers, Clock clock, Du
                 .map(Instant::parse)
                 .max(Comparator.naturalOrder())
                 .orElse(r.now());
-        boolean saidSo = progress.stage().servesNothing();
+        boolean alreadyReported = progress.stage().servesNothing();
         return new ClientWait(
-                limit, slotsGone, saidSo || s.mark().filter(Mark::drainable).isPresent());
+                limit, slotsGone, alreadyReported || s.mark().filter(Mark::drainable).isPresent());
     }
 }

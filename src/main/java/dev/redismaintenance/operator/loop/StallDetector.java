@@ -5,7 +5,7 @@ import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Situation;
 
-/** Tells a wait that ends by itself from one that a person should look at. */
+/** Decides whether a waiting maintenance is stalled, which means that a person should look at it. */
 final class StallDetector {
     private StallDetector() {}
 
@@ -13,13 +13,19 @@ final class StallDetector {
         return phase.stood(r.now()).compareTo(pace.waitsTooLong()) >= 0;
     }
 
-    /** The stored progress counts too, because an earlier process may have waited for longer than this one. */
+    /**
+     * Returns whether the wait has lasted too long. A stall in the stored progress counts too, because an earlier
+     * operator process may have seen more of the wait than this process.
+     */
     static boolean isStalled(Reconciliation r, PhaseTracker.Phase phase, Pace pace) {
         boolean reported = r.request().isStalledBy(phase.reason());
         return standsStill(r, phase, pace) || (reported && !phase.advances(r.now()));
     }
 
-    /** Returns whether the wait is for another maintenance, for the other pods of the machine, or has a limit of its own. */
+    /**
+     * Returns whether the wait never counts as stalled. That is the case if the maintenance waits for another
+     * maintenance or for the other pods of its worker, or if the wait has a time limit of its own.
+     */
     static boolean waitsForMaintenanceOnly(Decision decision, Situation situation) {
         boolean foreign = situation.rollouts().stream().anyMatch(rollout -> !rollout.paced())
                 || !situation.takeovers().isEmpty()

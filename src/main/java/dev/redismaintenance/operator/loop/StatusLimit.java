@@ -17,15 +17,21 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Limits how often the statuses of a drain are written. Ten pods pass some 300 of them, and each is sent to every watcher. A status is
- * written at once if it releases a worker, ends a release, announces a failover or begins a wait. Any other is written after ten seconds.
+ * Limits how often the operator writes the statuses of the NodeMaintenances of a drain. A drain of ten pods goes
+ * through some 300 statuses, and the API server sends each written status to every watcher. A status is written at once
+ * if it releases a worker, withdraws a release, announces a failover or begins a wait. Any other status is written
+ * after ten seconds.
  *
- * <p>No decision of this version depends on the limit, but an operator pod of an earlier version acts on those statuses. A limit that knew
- * only {@code Ready} and {@code Stalled} wrote 169 statuses instead of 104 for the 16 pods of {@code DrainCostTest}.
+ * <p>No decision of this version depends on the status. But during an upgrade, an operator pod of an earlier version
+ * acts on the statuses that are written at once. A simpler rule that looked only at {@code Ready} and {@code Stalled}
+ * wrote 169 statuses instead of 104 for the 16 pods of {@code DrainCostTest}.
  */
 record StatusLimit(Reconciliation r, Pace pace) {
 
-    /** Returns the resource with the status that was left out last, so that the next one keeps what that one knew. */
+    /**
+     * Returns the resource with the last status that was computed but not written. The next status builds on that
+     * status, so that no information is lost.
+     */
     NodeMaintenance latest() {
         return r.memory()
                 .unwritten()
@@ -34,7 +40,10 @@ record StatusLimit(Reconciliation r, Pace pace) {
                 .orElse(r.resource());
     }
 
-    /** Returns whether this status is left out. The caller then has to look again within {@link Pace#settled}. */
+    /**
+     * Returns whether the write of this status is skipped. If so, the caller has to reconcile again within
+     * {@link Pace#settled}.
+     */
     boolean skips(NodeMaintenanceStatus status, ProgressRecord progress) {
         Instant since = r.memory()
                 .unwritten()
@@ -44,21 +53,22 @@ record StatusLimit(Reconciliation r, Pace pace) {
         boolean skips = isOfDrain(r.resource())
                 && !status.equals(r.resource().getStatus())
                 && r.now().isBefore(since.plus(pace.settled()))
-                && !isNews(status, progress);
+                && !isUrgent(status, progress);
         r.memory()
                 .unwritten()
                 .set(Optional.of(new ResourceMemory.Unwritten(status, since)).filter(last -> skips));
         return skips;
     }
 
-    private boolean isNews(NodeMaintenanceStatus status, ProgressRecord next) {
+    private boolean isUrgent(NodeMaintenanceStatus status, ProgressRecord next) {
         NodeMaintenance stored = r.resource();
         if (next.stage() == Stage.ENDED && stored.isMarkedForDeletion() && !Intent.hasNodeName(stored)) {
-            // the resource is gone in a moment, and that of its worker reports the end
+            // The pod's NodeMaintenance disappears in a moment, and the worker's NodeMaintenance reports the end. So
+            // the status is written only if the pod was not restored as recorded.
             return Outcomes.differ(stored, status);
         }
         ProgressRecord before = ProgressReader.record(stored);
-        // a pod that has left releases no worker
+        // The release of a pod that is no longer on its worker says nothing about that worker, so its status can wait.
         boolean underWay = next.stage() == Stage.ENTERING
                 || next.stage() == Stage.RETURNING
                 || (next.is(Fact.LEFT) && next.stage().servesNothing());
@@ -69,7 +79,7 @@ record StatusLimit(Reconciliation r, Pace pace) {
                 || (next.is(Fact.FAILOVER) && !before.is(Fact.FAILOVER));
     }
 
-    /** A person watches the steps of their own maintenance. */
+    /** Only the statuses of drains are limited, because a person watches each step of a manual maintenance. */
     private boolean isOfDrain(NodeMaintenance m) {
         return Automatic.requestedBy(m).isPresent()
                 && !Intent.dryRun(m)

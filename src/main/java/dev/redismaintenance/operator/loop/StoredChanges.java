@@ -4,7 +4,10 @@ import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.operator.resource.MaintenanceRequest;
 
-/** Asks Kubernetes whether anything was changed for a maintenance whose cluster cannot be observed. Its status may not show that. */
+/**
+ * Finds out from Kubernetes objects alone whether the operator has changed anything for a maintenance. This is needed
+ * when the Redis cluster cannot be observed, because the status of the maintenance may not show a change.
+ */
 final class StoredChanges {
     private StoredChanges() {}
 

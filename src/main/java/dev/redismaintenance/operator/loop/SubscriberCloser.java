@@ -30,15 +30,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Closes the connections whose shard channels a failover or a slot move has ended, so that their clients subscribe again. It notes the
- * subscribers before the step, and compares when the server sees its new shard. A server or API server that refuses this delays nothing.
+ * Closes the client connections that have lost their sharded subscriptions through a failover or a slot migration, so
+ * that the clients subscribe again. It records the subscribers of a server before the step. When the server reports a
+ * changed shard, it compares the server's subscribers with that record. If a Redis server or the API server refuses a
+ * call of this class, the maintenance goes on without delay.
  */
 record SubscriberCloser(Kubernetes kubernetes, Servers servers) {
     private static final Logger LOG = LoggerFactory.getLogger(SubscriberCloser.class);
-    /** While slots move, the source lists its subscribers at this interval, and a millisecond later for each of them. */
+    /**
+     * How often the subscribers of the source are listed while slots move. Each subscriber adds a millisecond to this
+     * interval.
+     */
     private static final Duration WHILE_MOVING = Duration.ofSeconds(1);
 
-    /** Runs before the decided step. */
+    /**
+     * Closes the connections whose subscriptions have ended, and records the present subscribers. Callers run this
+     * before they take the step of the decision.
+     */
     void update(Reconciliation r, Observation seen, Situation s, Decision decision) throws KubernetesException {
         if (s.slots().moving() && !r.memory().clients().maySubscribersBeListed(r.now())) {
             return;
@@ -60,7 +68,7 @@ record SubscriberCloser(Kubernetes kubernetes, Servers servers) {
         publish(r, SubscriberNotes.write(over ? List.of() : noted.values()), closed);
     }
 
-    /** Returns the noted servers that see another shard now. */
+    /** Returns the servers whose shard has changed since their subscribers were recorded. */
     static Set<NodeId> changed(Map<NodeId, ShardSubscribers> noted, ClusterView view) {
         return noted.values().stream()
                 .filter(server ->
@@ -69,7 +77,10 @@ record SubscriberCloser(Kubernetes kubernetes, Servers servers) {
                 .collect(Collectors.toSet());
     }
 
-    /** Renews the notes of these servers, and returns a text for each server on which it has closed connections. */
+    /**
+     * Closes the connections whose subscriptions have ended on the {@code due} servers, and records their subscribers
+     * anew. Returns a text for each server on which connections were closed.
+     */
     List<String> renew(
             Map<NodeId, ShardSubscribers> noted, Set<NodeId> due, ClusterView view, Map<NodeId, Endpoint> endpoints) {
         List<String> closed = new ArrayList<>();
@@ -92,14 +103,18 @@ record SubscriberCloser(Kubernetes kubernetes, Servers servers) {
         return EventReason.SubscribersClosed.event(message, now.toString());
     }
 
-    /** Closes what has ended since the server's note, replaces that note, and returns the number of closed connections. */
+    /**
+     * Closes the connections that have lost subscriptions since the server's subscribers were recorded, and replaces
+     * that record. Returns the number of closed connections.
+     */
     private long renew(Map<NodeId, ShardSubscribers> noted, NodeReport report, Endpoint server) throws ServerException {
         ShardSubscribers present = ShardSubscribers.of(report, servers.clients(server, new ClientFilter.Subscribers()));
         ShardSubscribers earlier = noted.getOrDefault(report.id(), present);
         List<Long> reduced = earlier.reducedIn(present);
         List<Long> ended =
                 reduced.isEmpty() ? reduced : earlier.ended(servers.clients(server, new ClientFilter.ById(reduced)));
-        // the shard may have changed since the observation, and the server may have restarted
+        // Ask the server again before closing anything. Its shard may have changed since the observation, or it may
+        // have restarted.
         long closed = !ended.isEmpty() && earlier.shardChanged(servers.report(server))
                 ? servers.closeClients(server, ended)
                 : 0;

@@ -9,12 +9,12 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * What one request wants of a pod, with all that a decision about it needs.
+ * Holds the input for one decision about one pod: the request, the observed cluster, and what this process remembers.
  *
- * @param situation that of the observation, with the remembered facts
- * @param manager the operator of the cluster, if it is known and may have reverted a change
- * @param waited for how long the reason of its last decision has lasted
- * @param deferrals for how many passes in a row it has given way to others
+ * @param situation the observed situation, with the facts that this process remembers from earlier passes
+ * @param manager the Redis operator that manages the cluster, if it is known and may have reverted a change
+ * @param waited for how long the maintenance has had the reason of its last decision
+ * @param deferrals in how many consecutive passes the decision for this request was deferred
  */
 record Wish(
         Observation seen,

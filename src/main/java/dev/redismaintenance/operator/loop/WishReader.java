@@ -21,12 +21,16 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Observes a pod's cluster, and adds what this process remembers of earlier observations. */
+/**
+ * Builds the input for the decision about a pod. It observes the pod's cluster, and adds what this process remembers
+ * from earlier observations.
+ */
 record WishReader(Kubernetes kubernetes, ReleaseSurvey survey, Pace pace) {
     private static final Logger LOG = LoggerFactory.getLogger(WishReader.class);
 
     /**
-     * Returns empty if the pod is of another cluster than assumed. The memory of the resource then has the right one.
+     * Returns empty if the pod turns out to belong to another cluster than assumed. The method remembers the right
+     * cluster for the resource, so that the pass of that cluster can take over.
      */
     Optional<Wish> read(Reconciliation r, Observer.Round round) throws KubernetesException {
         Observation seen = round.look(r.request(), !r.request().isReady());
@@ -45,9 +49,10 @@ record WishReader(Kubernetes kubernetes, ReleaseSurvey survey, Pace pace) {
     }
 
     /**
-     * Observes a held pod that has no NodeMaintenance. Returns empty if it is a member of another cluster than that of the pass.
+     * Observes a held pod that has no NodeMaintenance of its own. Returns empty if the pod belongs to another cluster
+     * than the cluster of this pass.
      *
-     * @param r that of the pod's worker
+     * @param r the reconciliation of the maintenance of the pod's worker
      */
     Optional<Wish> readHeld(Reconciliation r, String pod, ClusterMemory cluster, Observer.Round round)
             throws KubernetesException {
@@ -86,7 +91,11 @@ record WishReader(Kubernetes kubernetes, ReleaseSurvey survey, Pace pace) {
                         seen.asked().runsOfPod(r.pass().requests())));
     }
 
-    /** An earlier process may have requested a failover for any maintenance of the cluster, not only for the first that this one meets. */
+    /**
+     * Takes over the failovers that an earlier operator process has requested, as the stored progress shows them. All
+     * maintenances of the cluster are checked, because the failover may belong to a maintenance that this process has
+     * not reconciled yet.
+     */
     private static void inheritFailovers(Reconciliation r, Situation s, PendingFailovers failovers) {
         Map<String, NodeId> nodes = new HashMap<>();
         s.peers().forEach(peer -> peer.node().ifPresent(node -> nodes.put(peer.name(), node)));
@@ -99,13 +108,13 @@ record WishReader(Kubernetes kubernetes, ReleaseSurvey survey, Pace pace) {
                             .find(name)
                             .filter(known -> !known.phases().isNew())
                             .isEmpty()) {
-                boolean wasLeaving = ProgressReader.record(m).stage().returns();
-                failovers.inherit(name, nodes.get(name), wasLeaving, s.view(), r.now());
+                boolean wasReturning = ProgressReader.record(m).stage().returns();
+                failovers.inherit(name, nodes.get(name), wasReturning, s.view(), r.now());
             }
         }
     }
 
-    /** Looks the pod's operator up only if a refusal will name it. */
+    /** Returns the Redis operator that manages the pod. It is looked up only if a refusal is going to name it. */
     private Optional<ManagingOperator> managingOperator(Reconciliation r, Situation situation) {
         Remembered.Reverted reverted = situation.remembered().reverted();
         String pod = r.request().pod();

@@ -35,7 +35,10 @@ import java.util.stream.Stream;
 record WorkerReporter(
         Kubernetes kubernetes, WorkerStepRunner runner, LeaseGuard leases, LoopListener listener, Pace pace) {
 
-    /** A pod whose status the API server refuses must not keep its worker from reporting. */
+    /**
+     * The longest time that the worker's status waits for the status of one of its pods. Without a limit, the worker
+     * would never report if the API server refused the status of a pod.
+     */
     private static final Duration STATUS_DELAY = Duration.ofSeconds(2);
 
     ReconcileResult report(Reconciliation r, WorkerObservation seen, Decision decided) throws KubernetesException {
@@ -77,12 +80,13 @@ record WorkerReporter(
         }
         listener.seen(resource, status);
         listener.decided(resource, decision);
-        boolean released = decision instanceof Decision.Done && !Intent.wants(resource);
-        if (released) {
+        boolean ended = decision instanceof Decision.Done && !Intent.wants(resource);
+        if (ended) {
             runner.noteDeclined(resource);
             listener.gone(r.namespace().name(), r.name());
         }
-        // a pod that was just evicted is soon ready again
+        // Count the wait from the latest eviction too, so that the next pass comes soon. An evicted pod is usually
+        // ready again quickly.
         Duration waited = Stream.concat(
                         Stream.of(WorkerObserver.sinceLastPod(seen.children(), r.now())),
                         s.evicting().asked().stream().map(EvictionRecord::age))
@@ -90,12 +94,15 @@ record WorkerReporter(
                 .orElseThrow();
         ReconcileResult result = new ReconcileResult(
                 pace.next(decision, waited, false),
-                released,
+                ended,
                 Optional.of(ReadyMonitor.Scope.WORKER).filter(scope -> decision.reason() == Reason.InMaintenance));
         return skipped ? result.within(pace.settled()) : result;
     }
 
-    /** The status of a pod follows its progress within moments, and the worker's status quotes it. */
+    /**
+     * Returns whether the status of a pod's maintenance does not show its stored progress yet. That status follows
+     * within moments, and is worth waiting for, because the worker's status quotes it.
+     */
     private static boolean lagsBehindProgress(NodeMaintenance pod) {
         Stage stage = ProgressReader.of(pod);
         return (stage == Stage.RELEASED
@@ -104,12 +111,18 @@ record WorkerReporter(
                 || (stage.stalled() && !Reported.is(pod, ConditionType.Stalled));
     }
 
-    /** The maintenance of that pod has logged what the status quotes. */
+    /**
+     * Returns whether the worker's status only quotes the status of a pod. The maintenance of that pod has already
+     * logged the message.
+     */
     private static boolean quotesPod(Decision decision) {
         return decision.reason() == Reason.EnteringNodes || decision.reason() == Reason.LeavingNodes;
     }
 
-    /** Only the pod whose turn has come can stall here. A pod that has begun reports for itself. */
+    /**
+     * Returns whether the worker has waited too long to begin the maintenance of its next pod. A pod whose maintenance
+     * has begun reports its own stall.
+     */
     private boolean isStalled(Reconciliation r, WorkerObservation seen, Decision decided) {
         Optional<Observation> next = seen.situation().stops().stream()
                 .filter(one -> one.rehearsal().end().reason() == decided.reason())

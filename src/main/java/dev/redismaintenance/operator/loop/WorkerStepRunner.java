@@ -29,9 +29,10 @@ record WorkerStepRunner(Kubernetes kubernetes, StepRunner podSteps) {
     private static final Logger LOG = LoggerFactory.getLogger(WorkerStepRunner.class);
 
     /**
-     * Returns the steps that were taken. Returns none if the end has to go on without uncordoning.
+     * Takes the steps, and returns the steps that were taken. A forbidden uncordon at the end of a maintenance is left
+     * out, so that the maintenance can end with the worker still cordoned.
      *
-     * @param beforeFailure gets the steps that were taken, if a later one fails
+     * @param beforeFailure receives the steps that were already taken, if a later step fails
      */
     List<Decision> run(
             Reconciliation r, List<Decision.Act> acts, WorkerObservation seen, Consumer<Decision> beforeFailure)
@@ -39,7 +40,7 @@ record WorkerStepRunner(Kubernetes kubernetes, StepRunner podSteps) {
         List<Decision> outcomes = new ArrayList<>();
         try {
             for (Decision.Act act : acts) {
-                // the steps before may have taken so long that another process has the Lease
+                // Check the Lease again. The earlier steps may have taken so long that another process holds it now.
                 if (outcomes.isEmpty() || !act.changes() || r.lease().holdsFor(r.name())) {
                     run(r, act, seen).ifPresent(outcomes::add);
                 }
@@ -56,7 +57,7 @@ record WorkerStepRunner(Kubernetes kubernetes, StepRunner podSteps) {
         try {
             return Optional.of(act(r, act, seen));
         } catch (KubernetesException e) {
-            // a cordon that stays must not keep pods from serving again
+            // A forbidden uncordon only causes a warning, because it must not keep the pods from returning to service.
             if (!r.request().wants() && e.forbidden() && act.step() instanceof Step.UncordonNode) {
                 warnOfRemainingCordon(r.resource(), e);
                 return Optional.empty();
@@ -103,7 +104,10 @@ record WorkerStepRunner(Kubernetes kubernetes, StepRunner podSteps) {
         kubernetes.changeCordon(s.kubernetesNode(), cordon, change.apply(cordon, s.self()));
     }
 
-    /** Counts for the rehearsal of a pod. The pod's own maintenance reuses the result. */
+    /**
+     * Counts the contents of the slots, which the simulation of a pod's maintenance needs. The real maintenance of the
+     * pod reuses the result.
+     */
     private void countSlots(Reconciliation r, Step step, WorkerObservation seen) throws KubernetesException {
         Observation look = seen.situation().stops().stream()
                 .filter(one -> one.rehearsal().end() instanceof Decision.Act count
@@ -119,7 +123,10 @@ record WorkerStepRunner(Kubernetes kubernetes, StepRunner podSteps) {
         }
     }
 
-    /** Publishes an event, because the resource may be gone when a person asks why the Kubernetes Node is cordoned. */
+    /**
+     * Warns that the worker stays cordoned. The warning is an event, because the NodeMaintenance may be gone when a
+     * person wonders about the cordon.
+     */
     void warnOfRemainingCordon(NodeMaintenance resource, KubernetesException why) throws KubernetesException {
         String worker = resource.getSpec().getNodeName();
         // the fix comes first, because the API server's message is long and events are truncated
@@ -136,7 +143,10 @@ record WorkerStepRunner(Kubernetes kubernetes, StepRunner podSteps) {
         }
     }
 
-    /** Records on the Node that a person has deleted its automatic maintenance, so that the same cordon starts no other one. */
+    /**
+     * Records on the worker that a person has deleted its automatic maintenance, so that the same cordon does not start
+     * a new maintenance.
+     */
     void noteDeclined(NodeMaintenance resource) throws KubernetesException {
         try {
             if (Automatic.declined(resource)) {
@@ -145,7 +155,8 @@ record WorkerStepRunner(Kubernetes kubernetes, StepRunner podSteps) {
             }
         } catch (KubernetesException e) {
             e.unlessForbidden();
-            // automatic drains have been switched off since, so no other maintenance starts
+            // The permission is missing if automatic maintenance has been switched off meanwhile. No new maintenance
+            // starts then anyway.
             LOG.info("that the automatic maintenance was deleted is not noted: {}", e.getMessage());
         }
     }

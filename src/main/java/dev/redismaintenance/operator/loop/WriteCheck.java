@@ -17,13 +17,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Refuses a maintenance before its first change if the API server would refuse a write that it needs. A dry run gets the same answer.
- * Each write is sent as a server-side dry run. That uses up no quota, so for several objects of a kind the ResourceQuotas are read too.
+ * Refuses a maintenance before its first change if the API server would refuse a write that the maintenance needs. A
+ * NodeMaintenance with {@code dryRun} gets the same answer.
+ *
+ * <p>Each write is tested as a server-side dry run. Such a dry run uses up no quota, so the ResourceQuotas are read too
+ * if the maintenance needs several objects of one kind.
  */
 record WriteCheck(Kubernetes kubernetes) {
     private static final Logger LOG = LoggerFactory.getLogger(WriteCheck.class);
 
-    /** Returns the plan, or the same plan with a refusal. For the pods of a drain, the maintenance of the worker has asked. */
+    /**
+     * Returns the plan unchanged, or with a refusal if a needed write would fail. The pods of a drain are not checked,
+     * because the maintenance of their worker has already tested the writes.
+     */
     PodPlan ofPod(Reconciliation r, PodPlan plan) throws KubernetesException {
         boolean begins = plan.decision() instanceof Decision.Act act && act.step() instanceof Step.TakeSnapshot;
         boolean ofDrain =
@@ -34,7 +40,10 @@ record WriteCheck(Kubernetes kubernetes) {
         return plan.with(checked(r, NeededWrites.ofPod(r.resource(), plan, r.now()), plan.decision()));
     }
 
-    /** Returns the decision, or a refusal. Once the first pod has begun, each pod checks for itself. */
+    /**
+     * Returns the decision unchanged, or a refusal if a needed write would fail. The worker's maintenance tests the
+     * writes only before its first pod begins. Later, {@link #ofPod} tests them.
+     */
     Decision ofWorker(Reconciliation r, WorkerObservation seen, Decision decided) throws KubernetesException {
         boolean begins = decided instanceof Decision.Act act
                 && (act.step() instanceof Step.CordonNode || act.step() instanceof Step.BeginPod)
@@ -44,7 +53,8 @@ record WriteCheck(Kubernetes kubernetes) {
             return decided;
         }
         NeededWrites needed = NeededWrites.ofMachine(r.resource(), seen, r.now());
-        // a drain waits for the answers, and may begin for some pods only
+        // For a drain, test only one write of each kind. The drain has to wait for these calls, and its maintenance may
+        // begin for only some of the pods.
         return checked(r, r.request().requestedBy().isPresent() ? needed.sample() : needed, decided);
     }
 
@@ -74,7 +84,10 @@ record WriteCheck(Kubernetes kubernetes) {
                 : Optional.empty();
     }
 
-    /** The permission is optional. Without it, a quota that has room for only some of the objects shows when it is used up. */
+    /**
+     * Returns no quotas if the operator lacks the optional permission to read them. A quota with room for only some of
+     * the objects is then noticed only when it is used up.
+     */
     private List<Quota> quotas(String namespace) throws KubernetesException {
         try {
             return kubernetes.quotas(namespace);
