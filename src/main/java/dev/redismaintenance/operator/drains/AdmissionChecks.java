@@ -11,8 +11,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Runs the webhook's checks, each within the time of its call. The API server calls both webhooks at once, so equal requests share a check
- * that is under way. No result is kept for a later request, because a failover takes less than a second.
+ * Runs the webhook's checks, and makes sure that each call gets its answer in time. The API server calls both webhooks
+ * of the operator at once, so equal requests share a check that is already running. No result is kept for a later
+ * request, because a failover takes less than a second.
  */
 public final class AdmissionChecks {
 
@@ -20,15 +21,22 @@ public final class AdmissionChecks {
     private final Clock clock;
     private final Map<Disruption, CompletableFuture<AdmissionResponse>> underWay = new ConcurrentHashMap<>();
 
-    /** @param executor should have few threads: with little CPU, the checks of a drain would otherwise all be late, at each attempt */
+    /**
+     * Creates the runner of the checks.
+     *
+     * @param executor runs the checks, and should have few threads. With many threads and little CPU, the checks of a
+     *     drain would all run at once and all be late, at every attempt
+     */
     public AdmissionChecks(Executor executor, Clock clock) {
         this.executor = executor;
         this.clock = clock;
     }
 
     /**
-     * @param check gets its deadline, and returns the response. It must not throw
-     * @param late the refusal if the check does not end in time
+     * Runs the check, or joins the running check of an equal request.
+     *
+     * @param check receives its deadline, and returns the response. It must not throw
+     * @param late the refusal to return if the check does not end in time
      */
     @SuppressWarnings("ReferenceEquality") // The identity tells whether this request has started the check.
     CompletableFuture<AdmissionResponse> run(
@@ -43,7 +51,7 @@ public final class AdmissionChecks {
         executor.execute(() -> {
             AdmissionResponse response = own.isDone() ? late : check.apply(deadline);
             underWay.remove(request, own);
-            // a process that was frozen may get here before its timer fires
+            // Check the deadline again, because a process that was frozen may get here before its timer fires.
             own.complete(clock.instant().isBefore(deadline) ? response : late);
         });
         return own.completeOnTimeout(late, patience.toMillis(), TimeUnit.MILLISECONDS);

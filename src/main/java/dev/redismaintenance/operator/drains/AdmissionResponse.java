@@ -5,10 +5,19 @@ import java.util.Optional;
 /** What the webhook answers to a {@link Disruption}. */
 public sealed interface AdmissionResponse {
 
-    /** @param warning kubectl prints it */
+    /**
+     * The request may proceed.
+     *
+     * @param warning a text that kubectl prints
+     */
     record Allowed(Optional<String> warning) implements AdmissionResponse {}
 
-    /** @param retry the release is seconds away, so the client is asked to repeat the request by itself */
+    /**
+     * The request is refused.
+     *
+     * @param retry whether the client is asked to repeat the request by itself, because the pod will be released within
+     *     seconds
+     */
     record Refused(String message, boolean retry) implements AdmissionResponse {}
 
     static AdmissionResponse allowed() {
@@ -19,7 +28,11 @@ public sealed interface AdmissionResponse {
         return new Allowed(Optional.of(text));
     }
 
-    /** @param cause a clause after "because" */
+    /**
+     * Returns a refusal that says why the pod waits.
+     *
+     * @param cause a clause that follows "because" in the message
+     */
     static AdmissionResponse waits(String pod, String cause, boolean retry) {
         return new Refused("pod " + pod + " waits because " + cause, retry);
     }

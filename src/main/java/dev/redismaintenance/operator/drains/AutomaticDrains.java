@@ -19,7 +19,10 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Checks which namespaces automatic drains concern, and runs the {@link DrainLoop} for each. Every operator pod does this. */
+/**
+ * Finds the namespaces that may need an automatic maintenance, and runs the {@link DrainLoop} for each of them. Every
+ * operator pod does this.
+ */
 public record AutomaticDrains(
         DrainInput source, DrainLoop loop, OperatorMemory memory, Consumer<Map<DrainLoop.Place, Duration>> waiting) {
     private static final Logger LOG = LoggerFactory.getLogger(AutomaticDrains.class);
@@ -27,13 +30,16 @@ public record AutomaticDrains(
     private static final Duration PERIOD = Duration.ofSeconds(1);
     private static final String CHECK = "the check for drains";
 
-    /** Checks every second, and at once when the cache shows a pod's first request. Returns what ends the checks. */
+    /**
+     * Starts to check every second, and also at once when the cache shows the first request to stop a pod. Returns the
+     * action that stops the checks.
+     */
     public Runnable start(Consumer<PodHistory> pods) {
         WorkQueue<String> queue = new WorkQueue<>("drains", 1, name -> {
             try {
                 check();
             } catch (RuntimeException e) {
-                // the queue's growing pause would delay the drains of all other namespaces
+                // Do not rethrow. The queue would back off, which would delay the drains of all other namespaces.
                 LOG.warn("{} failed and is tried again", name, e);
             }
             return Optional.of(PERIOD);
@@ -53,7 +59,8 @@ public record AutomaticDrains(
         concerned.addAll(source.askingSets().keySet());
         concerned.addAll(source.requestedPods().keySet());
         memory.all().stream().filter(AutomaticDrains::isUnfinished).forEach(known -> concerned.add(known.name()));
-        // this precedes the reads below, so that a list which completes in between is not mistaken for a complete one
+        // Ask which caches are complete before reading them below. In the other order, a cache could become complete in
+        // between, and the partial data read earlier would be taken for complete.
         List<String> namespaces = concerned.stream().filter(source::knows).toList();
         Map<String, Set<String>> pods = source.askingPods();
         Map<String, Set<String>> sets = source.askingSets();
@@ -89,7 +96,10 @@ public record AutomaticDrains(
         waiting.accept(loop.waiting());
     }
 
-    /** An automatic maintenance has to end even if the last annotation is gone, and even if an earlier process has created it. */
+    /**
+     * Returns whether the namespace still has automatic work to finish. An automatic maintenance has to end even if no
+     * pod opts in any more, and even if an earlier operator process has created it.
+     */
     private static boolean isUnfinished(NamespaceMemory namespace) {
         return !namespace.drains().isEmpty()
                 || namespace.lease().holdsFor(NamespaceLease.DRAINS)

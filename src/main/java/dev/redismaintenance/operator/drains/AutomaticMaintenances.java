@@ -18,10 +18,16 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Creates the automatic NodeMaintenances of a namespace. Each has the finalizer from its creation, which saves the write of the SDK. */
+/**
+ * Creates the automatic NodeMaintenances of a namespace. Each is created with its finalizer, which saves the write with
+ * which the operator SDK would add it.
+ */
 record AutomaticMaintenances(Kubernetes kubernetes, String namespace) {
 
-    /** The drain evicts the pods. The maintenance evicts one only if its shard cannot leave otherwise. */
+    /**
+     * Creates the maintenance for a drained worker. The drain evicts the pods. The maintenance itself evicts a pod only
+     * if the pod's shard cannot get off the worker in another way.
+     */
     void createForWorker(String worker, String why, boolean webhook, boolean deadline) throws KubernetesException {
         NodeMaintenanceSpec spec = new NodeMaintenanceSpec();
         spec.setNodeName(worker);
@@ -69,9 +75,11 @@ record AutomaticMaintenances(Kubernetes kubernetes, String namespace) {
     }
 
     /**
-     * Returns the name of the Node or pod, unless another maintenance has it. The name of an automatic one for this Node counts as free
-     * unless that is ending, so that the API server refuses a second one during an upgrade from a version that creates them without the
-     * Lease.
+     * Returns the name of the worker or pod, with a suffix if another maintenance has that name.
+     *
+     * <p>The name of this worker's own automatic maintenance counts as free, unless that maintenance is ending. The API
+     * server then refuses a duplicate. This matters during an upgrade, because an earlier version of the operator
+     * creates these maintenances without the Lease.
      */
     private String freeName(String wanted) throws KubernetesException {
         Set<String> names = kubernetes.maintenances(namespace).stream()

@@ -27,33 +27,42 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks once at a deletion, a resize or a scale-down, and creates the NodeMaintenance that fails the shard over. It keeps no state. So any
- * operator pod can go on with a request, and the time limit also holds if the API server calls again after a conflict.
+ * Checks once whether a deletion, a resize or a scale-down of a pod may proceed. If a failover is needed first, it
+ * creates the NodeMaintenance for that failover.
+ *
+ * <p>The check keeps no state in memory. Any operator pod can therefore continue with a request, and the time limit
+ * also holds if the API server calls the webhook again after a conflict.
  */
 public record DeletionCheck(
         ProtectedPods pods, Kubernetes kubernetes, ShardSurvey shards, LeaveRequestRecorder requests, Clock clock) {
 
-    /** With the time for the last check, a deletion stays below the ten seconds that the manual promises. */
+    /**
+     * The longest wait for a failover. Together with the last check, a deletion is delayed for less than the ten
+     * seconds that the manual promises.
+     */
     public static final Duration LONGEST_WAIT = Duration.ofSeconds(7);
 
-    /** The StatefulSet controller asks again, so its failover can wait behind others. This is below {@link DeletionRequest#LIFETIME}. */
+    /**
+     * The longest wait for the failover of a scale-down. The StatefulSet controller repeats a refused deletion, so this
+     * failover can wait behind other failovers. The time has to be shorter than {@link DeletionRequest#LIFETIME}.
+     */
     private static final Duration LONGEST_SCALE_DOWN = Duration.ofSeconds(45);
 
     private static final Logger LOG = LoggerFactory.getLogger(DeletionCheck.class);
 
-    /** What one look has found. */
+    /** The result of one check. */
     public sealed interface Result {
         /** A failover is under way. */
         record Pending() implements Result {}
 
-        /** The pod has given its shard away. */
+        /** The pod's node has handed its shard over to a replica. */
         record HandedOver() implements Result {}
 
         /** There is nothing to wait for. */
         record Decided(AdmissionResponse response) implements Result {}
     }
 
-    /** Tells from the caches whether the request needs a look. It does not block. */
+    /** Returns whether the request has to be checked at all. The method reads only caches, so it does not block. */
     public boolean concerns(Disruption request) {
         boolean optedIn = pods.find(request.namespace(), request.pod())
                 .map(pod -> request.kind() == Disruption.Kind.CONTROLLER_DELETION
@@ -62,7 +71,7 @@ public record DeletionCheck(
         return optedIn && !request.dryRun();
     }
 
-    /** It waits for no server beyond the deadline. */
+    /** Checks the request once, and waits for no server beyond the deadline. */
     public Result look(Disruption request, Instant deadline) throws KubernetesException {
         List<MaintenanceRequest> all = MaintenanceRequest.of(kubernetes.maintenances(request.namespace()));
         boolean starts = pods.find(request.namespace(), request.pod())
@@ -91,7 +100,7 @@ public record DeletionCheck(
                         .name()
                         .map(request.restarted()::contains)
                         .orElse(true);
-        // a scale-down can also destroy the files of a server that is down
+        // A server that is down still counts in a scale-down, because the scale-down can destroy its files.
         boolean hasData = !pod.containerIsDown()
                 || (request.kind() == Disruption.Kind.CONTROLLER_DELETION && pod.running() && pod.mayHaveStoredData());
         return restarts
@@ -143,7 +152,8 @@ public record DeletionCheck(
                             + " is in another maintenance. Wait, or see kubectl get rnm -n "
                             + request.namespace()));
         }
-        // the pod may have the last copy of a shard, and the controller asks again
+        // Refuse a scale-down if the operator cannot log in to the server. The pod may have the last copy of a shard,
+        // and the StatefulSet controller repeats a refused deletion.
         Optional<Trouble> unreadable = s.trouble()
                 .filter(cause -> cause.reason() == Reason.AuthenticationFailed)
                 .filter(cause -> s.target().filter(Member::reachable).isEmpty()
@@ -181,7 +191,11 @@ public record DeletionCheck(
                 .orElse("it is a primary, and no replica that stays is in sync"));
     }
 
-    /** The StatefulSet controller shows no warning, and its own events soon name old causes ({@link HeldUpdates}). */
+    /**
+     * Answers a scale-down that would lose something, and explains the answer in an event. The event is needed, because
+     * the StatefulSet controller shows no warning of a webhook, and its own events soon name outdated causes
+     * ({@link HeldUpdates}).
+     */
     private AdmissionResponse answer(Disruption request, PodFacts pod, ScaleDownLoss loss) {
         if (!loss.forGood()) {
             publish(request, pod, EventReason.StoppedWithoutHandover.event(loss.message(), pod.uid()));
@@ -201,9 +215,11 @@ public record DeletionCheck(
     }
 
     /**
-     * Returns the answer if a request has no result within its call. Only the StatefulSet controller can be asked to come back.
+     * Returns the answer for a request whose check has no result before the webhook has to reply. Only a scale-down is
+     * refused, because only the StatefulSet controller repeats its request. A scale-down to zero and all other requests
+     * pass with a warning.
      *
-     * @param cause a clause after "because"
+     * @param cause a clause that follows "because" in the message
      */
     public AdmissionResponse undecided(Disruption request, String cause) {
         boolean toZero = pods.scaleDown(request.namespace(), request.pod())
@@ -214,7 +230,10 @@ public record DeletionCheck(
                 : refusal(request, cause);
     }
 
-    /** The note on the pod keeps the controller asking. */
+    /**
+     * Refuses a scale-down, and records the request on the pod. Each change of the pod makes the StatefulSet controller
+     * ask again.
+     */
     private AdmissionResponse refusal(Disruption request, String cause) {
         pods.find(request.namespace(), request.pod())
                 .ifPresent(pod -> requests.record(request.namespace(), pod, LeaveRequest.Kind.ScaleDown));

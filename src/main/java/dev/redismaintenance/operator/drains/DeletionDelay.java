@@ -13,17 +13,22 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps a call of the webhook open, and repeats the {@link DeletionCheck} until that has a result. No thread waits meanwhile. */
+/**
+ * Delays a deletion, a resize or a scale-down until the failover is over. It keeps the call of the webhook open, and
+ * repeats the {@link DeletionCheck} until the check has a result. No thread is blocked between the checks.
+ */
 public record DeletionDelay(DeletionCheck check, Executor executor, Clock clock) implements DisruptionPolicy {
 
     private static final Logger LOG = LoggerFactory.getLogger(DeletionDelay.class);
     private static final Duration PAUSE = Duration.ofMillis(100);
 
-    /** A former primary stays this long, so that its clients get their MOVED and read the new topology. */
+    /**
+     * A former primary keeps running this long, so that its clients get their MOVED replies and read the new topology.
+     */
     private static final Duration REDIRECT_TIME = Duration.ofMillis(500);
 
-    /** A silent server gets half of this. */
-    private static final Duration LONGEST_LOOK = Duration.ofSeconds(4);
+    /** The time limit of one check. The check waits half of this time for a server that does not answer. */
+    private static final Duration LONGEST_CHECK = Duration.ofSeconds(4);
 
     @Override
     public CompletableFuture<AdmissionResponse> answer(Disruption request, Duration patience) {
@@ -43,7 +48,7 @@ public record DeletionDelay(DeletionCheck check, Executor executor, Clock clock)
             return;
         }
         DeletionCheck.Result found =
-                checked(request, Collections.min(List.of(end, clock.instant().plus(LONGEST_LOOK))));
+                checked(request, Collections.min(List.of(end, clock.instant().plus(LONGEST_CHECK))));
         if (found instanceof DeletionCheck.Result.Decided decided) {
             result.complete(Optional.of(decided.response()));
         } else if (found instanceof DeletionCheck.Result.HandedOver) {

@@ -6,9 +6,10 @@ import java.util.Set;
 /**
  * An attempt to stop a pod on purpose, as the API server shows it to the webhook.
  *
- * @param uid       that of the pod that is meant; an eviction has one only as a precondition
- * @param dryRun    the request or its delete options ask for a dry run
- * @param drainable the pod in the request has the label that releases it; an eviction does not show the pod
+ * @param uid the UID of the pod. An eviction has a UID only if its sender has set one as a precondition
+ * @param dryRun whether the request or its delete options ask for a dry run
+ * @param drainable whether the pod object in the request has the {@code drainable} label. The request for an eviction
+ *     contains no pod object
  * @param restarted the containers that a resize restarts
  */
 public record Disruption(
@@ -23,7 +24,7 @@ public record Disruption(
     /** How the pod is to be stopped. */
     public enum Kind {
         EVICTION,
-        /** The operator's own dry run of an eviction, which is to show that the pod is held. */
+        /** The operator sends a dry run of an eviction, to test that the webhook really holds the pod. */
         PROBE,
         /** The StatefulSet controller deletes the pod: for an update, for a scale-down, or because it has ended. */
         CONTROLLER_DELETION,
@@ -32,7 +33,10 @@ public record Disruption(
         /** A resize in place restarts a container. */
         RESIZE;
 
-        /** Returns whether the request must never be refused. Programs that delete pods do not expect that. */
+        /**
+         * Returns whether the request may be delayed but never refused. Programs that delete pods do not expect a
+         * refusal.
+         */
         public boolean isOnlyDelayed() {
             return this == DELETION || this == RESIZE;
         }

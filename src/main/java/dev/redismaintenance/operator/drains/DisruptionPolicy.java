@@ -7,6 +7,10 @@ import java.util.concurrent.CompletableFuture;
 @FunctionalInterface
 public interface DisruptionPolicy {
 
-    /** @param patience the result comes within this time */
+    /**
+     * Decides whether the pod may stop.
+     *
+     * @param patience the time within which the returned future completes
+     */
     CompletableFuture<AdmissionResponse> answer(Disruption disruption, Duration patience);
 }

@@ -5,9 +5,9 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Chooses the policy for a request.
+ * Passes each request of the webhook to the policy for its kind.
  *
- * @param holds  answers evictions and updates, which wait for as long as it takes
+ * @param holds answers evictions and updates, which wait for as long as it takes
  * @param delays answers deletions, resizes and scale-downs, which wait only for a failover
  */
 public record DisruptionRouter(ProtectedPods pods, DisruptionPolicy holds, DisruptionPolicy delays)

@@ -19,9 +19,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Carries out one {@link DrainAction} in a namespace.
+ * Carries out one {@link DrainAction} in a namespace, such as the start or the end of an automatic maintenance.
  *
- * @param webhook whether the webhook sees the namespace
+ * @param webhook whether the webhook receives the requests of the namespace
  */
 record DrainActionRunner(Kubernetes kubernetes, String namespace, boolean webhook, DrainMemory known) {
     void run(DrainAction action) throws KubernetesException {
@@ -41,8 +41,8 @@ record DrainActionRunner(Kubernetes kubernetes, String namespace, boolean webhoo
             maintenances.createForWorker(name, begin.why(), webhook, begin.deadline());
             return;
         }
-        // a drain may have asked since the pod was cached, and nothing would end the maintenance of a single pod with
-        // its label
+        // Read the pod again, because a drain may have asked for it since it was cached. A maintenance for a single pod
+        // must not be labelled as a drain, because nothing would ever end it.
         Optional<PodFacts> pod = pod(name);
         Optional<LeaveRequest.Kind> kind = pod.flatMap(found -> found.leave().request())
                 .map(LeaveRequest::kind)

@@ -37,12 +37,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks the automatic drains of a namespace: it observes, asks {@link DrainPlanner} and {@code RequestOrder}, and acts under the Lease.
- * It creates and deletes ordinary NodeMaintenances for a worker or a pod, which do the rest. It asks no server.
+ * Starts and ends the automatic maintenances of a namespace. It reads the workers and pods, asks {@link DrainPlanner}
+ * and {@code RequestOrder} what to do, and acts under the Lease. It only creates and deletes ordinary NodeMaintenances
+ * for a worker or a pod, and their reconciliation does the rest. It never contacts a Redis server.
  */
 public final class DrainLoop {
     private static final Logger LOG = LoggerFactory.getLogger(DrainLoop.class);
-    /** Each attempt takes the Lease, which makes the other operator pod stand by. */
+    /**
+     * The pause after a failed attempt. Each attempt takes the Lease, so attempts without a pause would keep the other
+     * operator pod from working.
+     */
     private static final Duration PAUSE_AFTER_FAILURE = Duration.ofSeconds(10);
 
     private final Kubernetes kubernetes;
@@ -52,16 +56,16 @@ public final class DrainLoop {
     private final DrainSignals signals;
     private final Map<Place, Duration> waiting = new HashMap<>();
 
-    /** A Kubernetes Node from the view of one namespace. */
+    /** Identifies one worker for one namespace, because each namespace has its own maintenance of that worker. */
     public record Place(String namespace, String machine) {}
 
     /**
-     * The pods and StatefulSets of a namespace that have opted in to automatic maintenance, by name.
+     * The names of the pods and StatefulSets of a namespace that have opted in to automatic maintenance.
      *
-     * @param requested whether a pod of the namespace has a recorded request to leave
-     * @param updates   the plans of the StatefulSets of such pods
-     * @param scaledAway tells whether a scale-down has removed the pod of a name
-     * @param lacksStatefulSet tells whether no StatefulSet exists for the pod of a name
+     * @param requested whether the webhook has recorded a request to stop any pod of the namespace
+     * @param updates the update plans of the StatefulSets whose pods have such a request, by name
+     * @param scaledAway tells whether a scale-down has removed the pod with a given name
+     * @param lacksStatefulSet tells whether no StatefulSet exists for the pod with a given name
      */
     public record Asking(
             Set<String> pods,
@@ -96,13 +100,16 @@ public final class DrainLoop {
         memory.expectDrainChecks();
     }
 
-    /** Starts a check with all Kubernetes Nodes, before the namespaces are reconciled. */
+    /**
+     * Takes note of the present state of all workers. Each check calls this once, before it reconciles the namespaces.
+     */
     public void see(List<Machine> machines) {
         Set<String> leaving = signals.see(machines);
         waiting.clear();
         for (NamespaceMemory namespace : memory.all()) {
             DrainMemory known = namespace.drains();
-            // a turn is kept until the worker no longer says that it was declined, so the namespace is still checked
+            // Keep the time of a worker's last maintenance while the worker has the note that a person has deleted that
+            // maintenance. The entry makes sure that the namespace is still checked, so that the note is removed later.
             known.lastTurn()
                     .keySet()
                     .removeIf(target -> !isRecent(known.lastTurn().get(target))
@@ -114,14 +121,17 @@ public final class DrainLoop {
         }
     }
 
-    /** A turn matters while a request from before it can still count, and while a tool that has given up may try again. */
+    /**
+     * Returns whether the time of the last maintenance is still needed. It is needed while an eviction from before that
+     * time can still count, and while a drain tool that has given up may try again.
+     */
     private boolean isRecent(Instant turn) {
         return settings.webhook()
                 .filter(on -> since(turn).compareTo(on.requestFor()) < 0)
                 .isPresent();
     }
 
-    /** Returns how long each drain of this check has waited for a pod that may not be evicted yet. */
+    /** Returns how long each drain has waited for a pod that is not released yet, as of the last check. */
     public Map<Place, Duration> waiting() {
         return Map.copyOf(waiting);
     }
@@ -135,14 +145,15 @@ public final class DrainLoop {
                         .map(Machine::name)
                         .collect(Collectors.toSet()));
         if (!namespace.drains().follows(asking.statefulSets())) {
-            // this read makes the cache follow their pods, also those that do not look like servers
+            // The result is not needed. The read makes the cache follow the pods of these StatefulSets, including pods
+            // that do not look like Redis servers.
             kubernetes.pods(name, asking.query());
             namespace.drains().follow(asking.statefulSets());
         }
         if (next(namespace, asking, machines).isEmpty()) {
             namespace.drains().setObstacle(Optional.empty());
-            // the claim has lasted since the last action, so that this process went on with the maintenance that it had
-            // created
+            // Give the Lease up only now. It was kept after the last action, so that the process that created a
+            // maintenance also began to work on it.
             namespace.lease().leave(NamespaceLease.DRAINS);
             return;
         }
@@ -170,9 +181,10 @@ public final class DrainLoop {
     }
 
     /**
-     * Looks after the updates that the webhook has refused. This needs no Lease, because the webhook writes the same annotation.
+     * Makes the StatefulSet controller repeat the updates that the webhook has refused ({@link HeldUpdates}). This
+     * needs no Lease, because it only writes the annotation that the webhook also writes without the Lease.
      *
-     * @param requested the pods with a recorded request, whether or not they have opted in
+     * @param requested the pods with a recorded request to stop, whether or not they have opted in
      */
     public void remindUpdates(String name, Asking asking, List<PodFacts> requested) throws KubernetesException {
         DrainMemory known = memory.of(name).drains();
@@ -281,7 +293,8 @@ public final class DrainLoop {
             signals.why(m, namespace).ifPresent(reason -> reasons.put(m, reason));
         }
         List<MaintenanceRequest> all = MaintenanceRequest.of(kubernetes.maintenances(namespace));
-        // one of a single pod is left from a time with the webhook, and ends at once
+        // This list can include the maintenance of a single pod, which is left from a time when the webhook was on.
+        // Such a maintenance is ended at once.
         List<MaintenanceRequest> automatic =
                 all.stream().filter(MaintenanceRequest::isAutomaticRoot).toList();
         Set<String> declined = declined(machines, namespace);
@@ -291,7 +304,8 @@ public final class DrainLoop {
         }
         List<PodFacts> pods = kubernetes.pods(namespace, asking.query());
         List<PodFacts> optedIn = pods.stream().filter(asking::asks).toList();
-        // a maintenance that is over, given up or a dry run drains nothing
+        // A worker with a manual maintenance needs no automatic one. A manual maintenance does not count if it is over,
+        // given up, or only a dry run.
         Set<String> manual = all.stream()
                 .filter(m -> m.isOfWorker() && !m.automatic() && m.holds())
                 .map(m -> m.spec().getNodeName())
@@ -350,7 +364,10 @@ public final class DrainLoop {
         return Duration.between(then, clock.instant());
     }
 
-    /** An action that fails keeps no other from being taken, because the next one may be for another cluster. */
+    /**
+     * Takes all actions, and throws the first failure only afterwards. A failed action must not block the next action,
+     * which may be for another cluster.
+     */
     private void act(NamespaceMemory known, List<DrainAction> actions) throws KubernetesException {
         DrainActionRunner runner = new DrainActionRunner(
                 kubernetes, known.name(), settings.webhookIn(known.name()).isPresent(), known.drains());

@@ -7,19 +7,22 @@ import java.util.Set;
 /**
  * The settings of automatic maintenance.
  *
- * @param cordonFor how long a cordon has to last
- * @param webhook   present if the webhook is on
+ * @param cordonFor how long a worker must be cordoned before its maintenance starts, in namespaces without the webhook
+ * @param webhook present if the webhook is on
  */
 public record DrainSettings(Set<Trigger> triggers, Duration cordonFor, Optional<Webhook> webhook) {
     /**
-     * The settings that apply where the webhook sees the requests.
+     * The settings for namespaces in which the webhook receives the evictions and updates.
      *
-     * @param requestFor how long an eviction counts that nobody repeats
-     * @param exempt     the namespaces whose requests the API server does not send
+     * @param requestFor how long a refused eviction still counts as a request if nobody repeats it
+     * @param exempt the namespaces whose requests the API server does not send to the webhook
      */
     public record Webhook(Duration requestFor, Set<String> exempt) {}
 
-    /** Returns empty if the namespace depends on cordons, because the webhook is off or does not see it. */
+    /**
+     * Returns empty if the webhook is off or the namespace is exempt from it. The operator then recognises drains in
+     * the namespace only by cordons and removal taints.
+     */
     public Optional<Webhook> webhookIn(String namespace) {
         return webhook.filter(on -> !on.exempt().contains(namespace));
     }

@@ -26,7 +26,10 @@ final class DrainSignals {
         this.clock = clock;
     }
 
-    /** Returns the names of the Nodes that may be drained. */
+    /**
+     * Records the present state of the workers, and returns the names of the workers that are cordoned or marked for
+     * removal.
+     */
     Set<String> see(List<Machine> machines) {
         Set<String> leaving = Machine.leaving(machines);
         since.keySet().retainAll(leaving);
@@ -38,14 +41,17 @@ final class DrainSignals {
         return Duration.between(since.getOrDefault(machine.name(), clock.instant()), clock.instant());
     }
 
-    /** Returns the sign that the Node will be removed, if that is a trigger. */
+    /**
+     * Returns a text that says how the worker is marked for removal. Returns empty if the worker is not marked, or if
+     * the settings do not let a removal start a maintenance.
+     */
     Optional<String> removal(Machine m) {
         return m.removal()
                 .filter(r -> triggers.contains(DrainSettings.Trigger.Removal))
                 .map(r -> "worker " + m.name() + " " + r);
     }
 
-    /** Returns why the namespace has to leave the Node, or empty. */
+    /** Returns why the worker needs an automatic maintenance in this namespace, or empty if it needs none. */
     Optional<String> why(Machine m, String namespace) throws KubernetesException {
         if (removal(m).isPresent()) {
             return removal(m);
@@ -56,8 +62,9 @@ final class DrainSignals {
     }
 
     /**
-     * A cordon for a person's maintenance in another namespace counts as a drain. A cordon for an automatic one does not, or the
-     * maintenances of two namespaces would keep each other alive.
+     * Returns whether the cordon counts as a drain for this namespace. A cordon that the operator has not set counts,
+     * and so does a cordon for a manual maintenance in another namespace. A cordon for an automatic maintenance does
+     * not count, or the maintenances of two namespaces would keep each other alive.
      */
     private boolean cordonedByOthers(Machine m, String namespace) throws KubernetesException {
         if (m.holders().isEmpty()) {
@@ -79,7 +86,8 @@ final class DrainSignals {
                     .anyMatch(m -> !Automatic.is(m));
         } catch (KubernetesException e) {
             e.unlessForbidden();
-            // another installation of this operator serves that namespace
+            // This operator may not read that namespace, so another installation serves it. Its cordon counts as a
+            // drain.
             return true;
         }
     }

@@ -6,27 +6,37 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Which workloads keep their pods when a call of the webhook fails. The names are values of a setting. */
+/**
+ * Selects the workloads that fail closed: the API server refuses to stop their pods when a call of the webhook fails.
+ * The names of the constants are the values of a setting.
+ */
 public enum FailClosed {
     /**
-     * Those of a cluster from the first request for a pod, or the start of anybody's maintenance, until all maintenances have ended. So no
-     * gap opens between the pods of an update.
+     * The workloads of a cluster fail closed from the first request to stop one of its pods, or from the start of any
+     * maintenance, until all its maintenances have ended. The protection thus has no gap between two pods of a rolling
+     * update.
      */
     Held,
-    /** All that have opted in. */
+    /** All workloads that have opted in fail closed at all times. */
     Protected,
     Never;
 
     /**
-     * What the decision knows of one namespace.
+     * The state of one namespace, as far as the selection needs it.
      *
-     * @param pods       those that have opted in
-     * @param sets       the StatefulSets that have opted in
-     * @param maintained the pods of the clusters in which a maintenance is running; they may be absent
+     * @param pods the pods that have opted in
+     * @param sets the names of the StatefulSets that have opted in
+     * @param maintained the names of all pods of the clusters that have a running maintenance. These pods may not exist
+     *     at the moment
      */
     record Namespace(String name, List<PodFacts> pods, Set<String> sets, Set<String> maintained) {}
 
-    /** @param present the workloads that fail closed now, which tell the workload of an absent pod */
+    /**
+     * Returns the workloads of the namespace that have to fail closed.
+     *
+     * @param present the workloads that fail closed now. They show which workload a pod belongs to while that pod does
+     *     not exist
+     */
     Set<Workload> select(Namespace namespace, Set<Workload> present) {
         Stream<Workload> selected = switch (this) {
             case Held ->

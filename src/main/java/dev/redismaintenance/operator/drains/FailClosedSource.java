@@ -21,8 +21,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives {@link FailClosed} its input. The caches are enough to add a workload. A removal also needs a fresh read, because another operator
- * pod may have added the workload for a request that the caches of this one still lack.
+ * Reads the pods and maintenances from which {@link FailClosed} selects the workloads that fail closed. The caches are
+ * enough to add a workload. A workload is removed only after a read from the API server, because another operator pod
+ * may have added it for a request that the caches of this process still lack.
  */
 public record FailClosedSource(FailClosed mode, DrainInput cache, Kubernetes kubernetes, FreshOptIns fresh)
         implements FailClosedWorkloads {
@@ -51,7 +52,7 @@ public record FailClosedSource(FailClosed mode, DrainInput cache, Kubernetes kub
                 .collect(Collectors.toSet());
     }
 
-    /** Returns the namespaces with a pod that was asked to leave, or is in maintenance. */
+    /** Returns the namespaces with a pod that was asked to stop, or is in maintenance. */
     private Set<String> withHeldPods() {
         Set<String> namespaces = new HashSet<>(cache.requestedPods().keySet());
         namespaces.addAll(cache.markedPods().keySet());
@@ -78,7 +79,10 @@ public record FailClosedSource(FailClosed mode, DrainInput cache, Kubernetes kub
         }
     }
 
-    /** The pods are read before the maintenances, because a request ends with its pod while its maintenance goes on. */
+    /**
+     * Reads the namespace from the API server, the pods before the maintenances. A recorded request disappears with its
+     * pod while the maintenance goes on, so the other order could miss both.
+     */
     private FailClosed.Namespace read(String namespace, Set<Workload> present) throws KubernetesException {
         Set<String> sets = fresh.statefulSets(namespace);
         List<PodFacts> pods = fresh.pods(namespace, sets);
@@ -108,8 +112,9 @@ public record FailClosedSource(FailClosed mode, DrainInput cache, Kubernetes kub
     }
 
     /**
-     * Returns the maintenances of pods that have begun and not ended. A maintenance that has not begun adds no workload. It keeps a present
-     * workload, because the request on its pod ends with that pod.
+     * Returns the maintenances of pods that have begun and not ended. A maintenance that has not begun is included only
+     * if its workload already fails closed. The workload then stays protected when the pod disappears together with its
+     * recorded request.
      */
     private static List<MaintenanceRequest> running(List<NodeMaintenance> maintenances, Set<Workload> present) {
         return MaintenanceRequest.of(maintenances).stream()
@@ -125,7 +130,10 @@ public record FailClosedSource(FailClosed mode, DrainInput cache, Kubernetes kub
                 .collect(Collectors.toSet());
     }
 
-    /** A snapshot names the other pods of the cluster. One of another StatefulSet may have the last copy once the held pod has gone. */
+    /**
+     * Returns the pods in maintenance and all other pods of their clusters, which the snapshots name. A pod of another
+     * StatefulSet may have the last copy of a shard once the held pod has stopped.
+     */
     private static Set<String> maintained(List<MaintenanceRequest> maintenances, List<Snapshot> snapshots) {
         Stream<String> members = snapshots.stream()
                 .flatMap(snapshot -> snapshot.placement().stream())

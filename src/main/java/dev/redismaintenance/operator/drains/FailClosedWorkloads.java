@@ -2,7 +2,9 @@ package dev.redismaintenance.operator.drains;
 
 import java.util.Set;
 
-/** Tells the webhook which workloads fail closed. */
+/**
+ * Tells the webhook which workloads fail closed, so that their pods cannot be stopped when a call of the webhook fails.
+ */
 public interface FailClosedWorkloads {
     /** Stands for {@link FailClosed#Never}. */
     FailClosedWorkloads NONE = new FailClosedWorkloads() {
@@ -17,9 +19,15 @@ public interface FailClosedWorkloads {
         }
     };
 
-    /** Returns those with a pod that was asked to leave or is in maintenance. It sends no request, so it may be called often. */
+    /**
+     * Returns the workloads with a pod that was asked to stop or is in maintenance. The method reads only caches, so it
+     * may be called often.
+     */
     Set<Workload> urgent();
 
-    /** Returns all that have to fail closed. One of the present ones is left out only if the API server confirms that. */
+    /**
+     * Returns all workloads that have to fail closed. A workload in {@code present} is dropped only after a read from
+     * the API server has confirmed that it no longer has to.
+     */
     Set<Workload> next(Set<Workload> present);
 }

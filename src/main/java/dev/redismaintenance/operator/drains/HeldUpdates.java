@@ -16,14 +16,17 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Keeps the StatefulSet controller asking, and says why its update waits. That controller pauses for up to 1,000 seconds after refusals,
- * and only a change of the StatefulSet or of a pod wakes it ({@code updatePod} in {@code stateful_set.go}). Its own events are limited to
- * one in five minutes after the first 25 ({@code defaultSpamQPS} in client-go), so they name old causes.
+ * Makes the StatefulSet controller repeat an update that the webhook has refused, and publishes an event that says why
+ * the update waits.
+ *
+ * <p>After refusals, the controller pauses for up to 1,000 seconds, and only a change of the StatefulSet or of a pod
+ * wakes it ({@code updatePod} in {@code stateful_set.go}). The controller's own events are limited to one in five
+ * minutes after the first 25 ({@code defaultSpamQPS} in client-go), so they name outdated causes.
  */
 record HeldUpdates(Kubernetes kubernetes, String namespace, Instant now) {
     static final Duration REMINDER = Duration.ofSeconds(30);
 
-    /** The same cause gives a new event after this time, so that it is the latest one again. */
+    /** An unchanged cause gets a new event after this time, so that the cause appears among the latest events again. */
     private static final Duration SAME_EVENT = Duration.ofMinutes(10);
 
     /** Removes the requests of pods that are no longer protected, which lets their update continue at once. */
@@ -36,9 +39,10 @@ record HeldUpdates(Kubernetes kubernetes, String namespace, Instant now) {
     }
 
     /**
-     * Renews the request of each pod for which the controller has not asked lately. If the webhook is gone, the update then continues.
+     * Rewrites the recorded request on each pod for which the controller has not asked lately. The change of the pod
+     * makes the controller ask again, so the update also continues if the webhook has been removed.
      *
-     * @param causes what each pod waits for, by name
+     * @param causes what each pod waits for, by the name of the pod
      */
     void remind(List<PodFacts> pods, Map<String, UpdatePlan> updates, Map<String, String> causes)
             throws KubernetesException {

@@ -10,9 +10,12 @@ import dev.redismaintenance.plan.Reason;
 import java.util.Optional;
 
 /**
- * Says why a pod is held and what to do, as the end of "pod cache-1 waits because". {@code kubectl drain} prints this every five seconds,
- * behind about 140 characters of its own. So a wait that ends by itself gets a fixed, short text. Any other quotes the status, whose
- * message names the way out.
+ * Writes the text that says why a pod is held and what to do. The text completes the sentence "pod cache-1 waits
+ * because".
+ *
+ * <p>{@code kubectl drain} prints the text every five seconds, after about 140 characters of its own. A wait that ends
+ * by itself therefore gets a fixed, short text. For any other wait, the text quotes the status of the maintenance,
+ * which says what to do.
  */
 final class HoldCause {
 
@@ -22,7 +25,12 @@ final class HoldCause {
         return "its maintenance has not started yet. Wait, or see kubectl get rnm -n " + namespace;
     }
 
-    /** @param serverDown another server of the cluster has crashed, so a wait for other servers may not end by itself */
+    /**
+     * Returns the text for a pod that waits for this maintenance.
+     *
+     * @param serverDown whether another server of the cluster has crashed. A wait for other servers may then not end by
+     *     itself
+     */
     static String of(NodeMaintenance m, boolean serverDown) {
         String name = m.getMetadata().getName();
 
@@ -43,7 +51,11 @@ final class HoldCause {
                         + ready.get().getMessage());
     }
 
-    /** The maintenance that goes first has the cause. The pod's own one can name a further way out. */
+    /**
+     * Returns the text for a pod whose own maintenance waits behind the maintenance {@code first}. The cause comes from
+     * {@code first}. If that wait may not end by itself, the text also points to the pod's own maintenance, whose
+     * status may offer another solution.
+     */
     static String behind(NodeMaintenance first, NodeMaintenance own, boolean serverDown) {
         String cause = of(first, serverDown);
         return serverDown || ProgressReader.of(first).stalled() ? cause + ". See also " + describe(own) : cause;
@@ -54,7 +66,10 @@ final class HoldCause {
                 + m.getMetadata().getNamespace();
     }
 
-    /** Returns empty for a reason that shows a failure or needs a decision. */
+    /**
+     * Returns the short text for a wait that ends by itself. Returns empty if the reason shows a failure, or needs the
+     * decision of a person.
+     */
     private static Optional<String> normalWait(Reason reason) {
         return Optional.ofNullable(
                 switch (reason) {

@@ -17,15 +17,24 @@ import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Records on a pod that it was asked to leave, where every operator pod sees it. It writes in the background. */
+/**
+ * Records in an annotation of a pod that someone has asked to stop the pod, so that every operator pod sees the
+ * request. The write happens in the background.
+ */
 public final class LeaveRequestRecorder {
 
     private static final Logger LOG = LoggerFactory.getLogger(LeaveRequestRecorder.class);
 
-    /** Each write wakes the StatefulSet controller, which asks again at once. */
+    /**
+     * A recorded request is not rewritten before it is this old. Each write wakes the StatefulSet controller, which
+     * asks again at once, so writing every request would cause a busy loop.
+     */
     private static final Duration REFRESH = Duration.ofSeconds(4);
 
-    /** A client repeats an eviction every second while the release is near, and each write makes the passes read the pod again. */
+    /**
+     * A recorded eviction is not rewritten before it is this old. A client repeats an eviction every second shortly
+     * before the release, and each write makes the reconciliation read the pod again.
+     */
     private static final Duration REFRESH_OF_EVICTION = ExpectedReleases.PATIENCE.plusSeconds(2);
 
     private final Kubernetes kubernetes;
@@ -33,7 +42,10 @@ public final class LeaveRequestRecorder {
     private final Executor writer;
     private final Clock clock;
 
-    /** The UIDs of the pods with a write that is queued. They bound the queue by the number of protected pods. */
+    /**
+     * The UIDs of the pods whose write is queued. Each pod is queued at most once, so the queue never exceeds the
+     * number of protected pods.
+     */
     private final Set<String> queued = ConcurrentHashMap.newKeySet();
 
     public LeaveRequestRecorder(Kubernetes kubernetes, FreshWorkers workers, Executor writer, Clock clock) {
@@ -43,7 +55,7 @@ public final class LeaveRequestRecorder {
         this.clock = clock;
     }
 
-    /** Does nothing if the pod has a recent request. */
+    /** Records the request, unless the pod already has a recent request. */
     void record(String namespace, PodFacts pod, LeaveRequest.Kind kind) {
         Instant now = clock.instant().truncatedTo(ChronoUnit.SECONDS);
         if (pod.leave()
@@ -67,8 +79,9 @@ public final class LeaveRequestRecorder {
     }
 
     /**
-     * kubectl evicts milliseconds after its cordon, which the watch may not show yet (measured). Such a pod would get a maintenance of its
-     * own beside that of its worker.
+     * Reads the worker from the API server, to find out whether an eviction is part of a drain. kubectl evicts
+     * milliseconds after its cordon, which the watch may not show yet (measured). Without this read, the pod would get
+     * a maintenance of its own in addition to the maintenance of its worker.
      */
     private LeaveRequest withFreshWorker(PodFacts pod, LeaveRequest request) {
         if (request.kind() != LeaveRequest.Kind.Eviction || pod.kubernetesNode().isEmpty()) {

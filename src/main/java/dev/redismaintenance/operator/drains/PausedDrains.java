@@ -12,11 +12,15 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Finds the drains whose tool has given up for now. Their maintenances go on for a while, so that the next attempt finds the pods ready to
- * leave, and slots do not move out and back each time. A request stays on its pod, so a drain that has evicted all pods is not among them.
+ * Finds the drains whose tool has given up for now, but may try again. Their maintenances are kept for a while, so that
+ * the next attempt finds the pods ready to stop, and slots do not move out and back each time. A drain that has evicted
+ * all its pods does not count as paused, because the recorded requests disappear with the pods.
  */
 record PausedDrains(LeaveRequests requests, RunningDrains running) {
-    /** cluster-autoscaler pauses for 3 minutes after a failure, and may then need 10 to choose the worker again (its defaults). */
+    /**
+     * How long a maintenance that has copied data is kept. With its defaults, cluster-autoscaler pauses for 3 minutes
+     * after a failure, and may then need 10 minutes to choose the worker again.
+     */
     static final Duration AFTER_COPY = Duration.ofMinutes(15);
 
     /** Returns whether the maintenance of a worker is kept for the next attempt. */
@@ -34,7 +38,7 @@ record PausedDrains(LeaveRequests requests, RunningDrains running) {
                                         .compareTo(time)
                                 < 0);
         boolean prepares = running.hasBegun(m) || !m.stage().held();
-        return asked && prepares && !movesPod(m) && !isInTheWay(m);
+        return asked && prepares && !movesPod(m) && !blocksManualMaintenance(m);
     }
 
     static boolean isHeldOn(PodFacts pod, MaintenanceRequest worker) {
@@ -46,13 +50,20 @@ record PausedDrains(LeaveRequests requests, RunningDrains running) {
                         .isPresent();
     }
 
-    /** The operator would evict that pod, and the scheduler could put it back. */
+    /**
+     * Returns whether the maintenance has to move a pod to another worker first. Such a maintenance is not kept,
+     * because the operator would evict the pod, and the scheduler could put it back on the same worker.
+     */
     private boolean movesPod(MaintenanceRequest m) {
         return m.parts(running.all()).stream().anyMatch(own -> own.scope() == Scope.MOVE);
     }
 
-    /** A person's maintenance goes first. Other automatic ones take turns with this one. */
-    private boolean isInTheWay(MaintenanceRequest m) {
+    /**
+     * Returns whether a manual maintenance of the same cluster is waiting or under way. A manual maintenance has
+     * priority over a paused drain. Other automatic maintenances do not count here, because they take turns with the
+     * paused drain.
+     */
+    private boolean blocksManualMaintenance(MaintenanceRequest m) {
         Set<ClusterId> clusters = running.clustersOf(m.target());
         return running.all().stream()
                 .filter(other ->

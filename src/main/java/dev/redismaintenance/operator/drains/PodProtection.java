@@ -16,8 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers evictions and updates. The cache is enough to hold a pod that has opted in, and to pass any other. To let such a pod go takes
- * fresh evidence: the pod is read from the API server, and the servers confirm the operator's label. What takes too long is refused.
+ * Answers the webhook for evictions and rolling updates. The cache is enough to hold a pod that has opted in, and to
+ * let any other pod stop. A pod that has opted in may stop only on fresh evidence: the pod is read from the API server,
+ * and the Redis servers confirm its release. The request is refused if that check takes too long.
  */
 public record PodProtection(
         ProtectedPods pods,
@@ -31,13 +32,16 @@ public record PodProtection(
 
     private static final Logger LOG = LoggerFactory.getLogger(PodProtection.class);
 
-    /** The API server calls both webhooks at once, and one note serves both. */
+    /**
+     * Two calls within this time count as the same eviction, which is recorded on the pod only once. The API server
+     * calls both webhooks of the operator for each eviction.
+     */
     private static final Duration SAME_EVICTION = Duration.ofSeconds(2);
 
-    /** Asks the servers whether a released pod may still go. */
+    /** Asks the Redis servers whether a released pod may still stop. */
     @FunctionalInterface
     public interface Confirmation {
-        /** Returns why the pod has to stay, as a clause after "because". */
+        /** Returns why the pod must keep running, as a clause that follows "because", or empty if the pod may stop. */
         Optional<String> objection(String namespace, PodFacts pod, LeaveRequest.Kind kind, Instant deadline)
                 throws KubernetesException;
     }
@@ -49,7 +53,8 @@ public record PodProtection(
                 .orElseGet(() -> !pods.expects(disruption.namespace(), disruption.pod()))) {
             return CompletableFuture.completedFuture(AdmissionResponse.allowed());
         }
-        // the label wakes the StatefulSet controller, which may ask before the cache has it
+        // Also look at the label in the request. Setting the drainable label wakes the StatefulSet controller, which
+        // may ask before the cache shows the label.
         if (cached.filter(pod -> concerns(disruption, pod) && !pod.leave().drainable() && !disruption.drainable())
                 .isPresent()) {
             return CompletableFuture.completedFuture(hold(disruption, cached.get()));
@@ -61,7 +66,10 @@ public record PodProtection(
         return checks.run(disruption, patience, deadline -> checked(disruption, deadline), late);
     }
 
-    /** An error must end in a refusal, because the API server would let the pod go after a failed call. */
+    /**
+     * Checks the request with fresh data. An error must end in a refusal, because the API server may let the pod stop
+     * if the call of the webhook fails.
+     */
     private AdmissionResponse checked(Disruption disruption, Instant deadline) {
         try {
             Optional<PodFacts> fresh = read(disruption);
@@ -80,15 +88,18 @@ public record PodProtection(
     }
 
     /**
-     * The note precedes the last read of the label, and a maintenance withdraws the label before it reads the note. So either the eviction
-     * is refused, or the pod takes nothing over while that may be under way.
+     * Has the servers confirm the release, records the allowed eviction on the pod, and then reads the
+     * {@code drainable} label once more. A maintenance that ends does the reverse: it first removes the label, and then
+     * looks for a recorded eviction. So either the eviction is refused, or the node takes over no data while the
+     * eviction may be under way.
      */
     private AdmissionResponse confirmed(Disruption disruption, PodFacts pod, Instant deadline)
             throws KubernetesException {
         String namespace = disruption.namespace();
         LeaveRequest.Kind kind = kind(disruption, pod);
         boolean evicts = disruption.kind() == Disruption.Kind.EVICTION && !disruption.dryRun();
-        // the cluster's own budget may still refuse a released pod, and its request must not expire meanwhile
+        // Renew the recorded request. A PodDisruptionBudget may still refuse to evict the released pod, and the request
+        // must not expire meanwhile.
         if (evicts && pod.leave().request().isPresent()) {
             requests.record(namespace, pod, kind);
         }
@@ -112,13 +123,16 @@ public record PodProtection(
                 .map(last -> hold(disruption, last))
                 .orElseGet(AdmissionResponse::allowed);
         if (!clock.instant().isBefore(deadline) && kind == LeaveRequest.Kind.Update && !disruption.dryRun()) {
-            // the controller was refused, and only a change of the pod makes it ask again soon
+            // The deadline has passed, so the StatefulSet controller has already got a refusal. Only a change of the
+            // pod makes the controller ask again soon.
             requests.renew(namespace, pod, kind);
         }
         return response;
     }
 
-    /** Returns the pod from the API server, unless it has nothing to protect. */
+    /**
+     * Reads the pod from the API server. Returns empty if the pod is gone, or needs no protection from this request.
+     */
     private Optional<PodFacts> read(Disruption disruption) throws KubernetesException {
         return kubernetes
                 .pod(disruption.namespace(), disruption.pod())
@@ -129,7 +143,11 @@ public record PodProtection(
         return disruption.kind() == Disruption.Kind.CONTROLLER_DELETION && !pods.isKept(disruption.namespace(), pod);
     }
 
-    /** An update may be what repairs a server that is down. The API server refuses a request whose precondition names an earlier pod. */
+    /**
+     * Returns whether the pod needs protection from this request. A request that names the UID of an earlier pod needs
+     * no check, because the API server refuses it anyway. An update may replace a server that is down, because the
+     * update may be what repairs it. The exception is a server with data in an emptyDir, which the deletion would lose.
+     */
     private static boolean concerns(Disruption disruption, PodFacts pod) {
         boolean meant = disruption.uid().map(pod.uid()::equals).orElse(true);
         if (!meant || pod.terminating() || !pod.running()) {
@@ -167,7 +185,10 @@ public record PodProtection(
         return AdmissionResponse.waits(pod.name(), cause, retries(disruption));
     }
 
-    /** kubectl repeats a refused dry run for ever, so only a drain that would not end either is refused. */
+    /**
+     * Answers a dry run for a pod that would be held. kubectl repeats a refused dry run of an eviction for ever, so the
+     * dry run is refused only if the real drain would never end either.
+     */
     private AdmissionResponse forecast(Disruption disruption, PodFacts pod) {
         String waits = "pod " + pod.name() + " would have to wait for the operator. A dry run starts no maintenance";
         if (disruption.kind() != Disruption.Kind.EVICTION) {
@@ -179,7 +200,10 @@ public record PodProtection(
                 .orElseGet(() -> AdmissionResponse.warning(waits));
     }
 
-    /** The StatefulSet controller needs no hint, because the label wakes it. */
+    /**
+     * Returns whether the refusal asks the client to retry by itself, because the release is seconds away. Only
+     * evictions get this hint. The StatefulSet controller needs none, because the {@code drainable} label wakes it.
+     */
     private boolean retries(Disruption disruption) {
         DrainMemory known = memory.of(disruption.namespace()).drains();
         return disruption.kind() == Disruption.Kind.EVICTION

@@ -30,7 +30,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Turns the requests that the webhook has recorded in one namespace into the input of {@link DrainPlanner}. */
+/**
+ * Works out which automatic maintenances of a namespace start or end, from the evictions and updates that the webhook
+ * has recorded. It turns these requests into the input of {@link DrainPlanner}.
+ */
 final class RequestedDrains {
     private final LeaveRequests requests;
     private final List<Asked> asked;
@@ -43,8 +46,11 @@ final class RequestedDrains {
     private final List<MaintenanceRequest> paused;
 
     /**
-     * @param removals why each Kubernetes Node with a removal taint starts without a request
-     * @param deadlines the Kubernetes Nodes whose pods have only minutes to leave
+     * Selects the requests that still count, and the automatic maintenances that belong to them.
+     *
+     * @param removals the workers that are marked for removal, each with the reason. Their maintenances start without a
+     *     request
+     * @param deadlines the workers whose pods have only minutes before the worker is removed
      */
     RequestedDrains(
             LeaveRequests requests,
@@ -79,7 +85,8 @@ final class RequestedDrains {
         List<MaintenanceRequest> current =
                 automatic.stream().filter(this::isCurrent).toList();
         running.publish(targets.stream().collect(Collectors.toMap(target -> target, this::signal)), current);
-        // a declined worker has to stay in the list until its cordon ends
+        // If a person has deleted the automatic maintenance of a worker, keep the worker in the list until its cordon
+        // ends. The planner would otherwise forget the deletion, and start a new maintenance.
         declined.stream()
                 .filter(requests.leaving()::contains)
                 .forEach(worker -> targets.add(new DrainTarget.Worker(worker)));
@@ -95,7 +102,10 @@ final class RequestedDrains {
         return actions;
     }
 
-    /** The maintenance for a deletion takes no turn, and stands for no other request of its pod. So it is planned by itself. */
+    /**
+     * Returns the actions that end the maintenance for a deletion, a resize or a scale-down. This maintenance is
+     * planned separately, because it does not wait for its turn, and does not serve other requests for its pod.
+     */
     private List<DrainAction> endOfDeletion(MaintenanceRequest m) {
         PendingDeletion.Phase phase = m.deletion().orElseThrow().phase(running.podOf(m), requests.now());
         boolean continues = phase == PendingDeletion.Phase.WAITING
@@ -121,13 +131,17 @@ final class RequestedDrains {
         return asked.stream().filter(one -> one.target().equals(target));
     }
 
-    /** Returns whether a maintenance continues without a request. The request of a pod ends with that pod. */
+    /**
+     * Returns whether a maintenance continues although no request for it is recorded now. That is needed, because a
+     * recorded request disappears with its pod.
+     */
     private boolean continues(MaintenanceRequest m) {
         boolean left = running.where(m) != Pods.HERE;
         if (!m.isOfWorker()) {
             boolean stops = requests.pods().stream()
                     .anyMatch(p -> p.terminating() && p.name().equals(m.pod()));
-            // the successor of a pod that has gone without a handover was not asked to leave
+            // Continue only if the maintenance has begun. If the pod has stopped without a handover, the maintenance
+            // must not start on the replacement pod, which nobody has asked to stop.
             return (left || stops) && running.hasBegun(m);
         }
         Duration silence = Duration.between(known.lastRequest().get(m.uid()), requests.now());
@@ -137,15 +151,19 @@ final class RequestedDrains {
                         && (left || silence.compareTo(requests.requestFor()) < 0));
     }
 
-    /** Only a request starts a maintenance. A copy from a backup has none, even if its worker is cordoned. */
+    /**
+     * Returns whether the operator has started to work on the maintenance of a worker. Only a request may start a
+     * maintenance. A NodeMaintenance that was restored from a backup has no request, even if its worker is cordoned.
+     */
     private static boolean hasStarted(MaintenanceRequest worker, List<MaintenanceRequest> all) {
         return worker.hasStarted() || !worker.parts(all).isEmpty();
     }
 
     /**
-     * Returns false for an ending maintenance whose pod is asked to leave again, as in a rollback. That pod gets a new maintenance, which
-     * takes the snapshot over. A worker gets one too if its last one cannot end, because the cause may be in another cluster,
-     * or if that one only waits to bring pods home.
+     * Returns false for an ending maintenance that must not keep a new maintenance of the same pod or worker from
+     * starting. A pod needs a new maintenance if it is asked to stop again, as in a rollback. The new maintenance then
+     * takes over the snapshot. A worker can get a new maintenance if its last maintenance cannot end, because the cause
+     * may be in another cluster. It can also get one if its last maintenance only waits to move pods back to it.
      */
     private boolean isCurrent(MaintenanceRequest m) {
         Stage stage = m.stage();
@@ -169,8 +187,8 @@ final class RequestedDrains {
 
     private DrainPlanner.Leaving leaving(DrainTarget target) {
         Optional<Instant> lastTurn = Optional.ofNullable(known.lastTurn().get(target));
-        // a request has to be repeated to get another turn, or a cancelled drain would fail shards over until it
-        // expires
+        // An eviction from before the last maintenance does not start a new maintenance. Otherwise a cancelled drain
+        // would cause one failover after another until its request expires.
         Optional<Asked> waiting = askedOf(target)
                 .filter(one -> !one.pod().leave().drainable())
                 .filter(one -> one.kind() == LeaveRequest.Kind.Update
@@ -205,7 +223,10 @@ final class RequestedDrains {
                 .orElse(pauses ? Signal.PAUSE : Signal.ANNOUNCEMENT);
     }
 
-    /** A drain and an update can ask for a pod in turns. The pod records only the latest request. */
+    /**
+     * Returns the maintenance that the pod waits for, preferably the maintenance for its latest request. A drain and an
+     * update can ask for the same pod alternately, and the pod records only the latest request.
+     */
     private Optional<MaintenanceRequest> maintenanceOf(Asked one) {
         return all.stream()
                 .filter(m -> m.holds()
@@ -218,7 +239,7 @@ final class RequestedDrains {
                 .min(Comparator.comparing(m -> !m.target().equals(one.target())));
     }
 
-    /** Returns the pods that are held, with the maintenance that each waits for and what that says. */
+    /** Returns the text that explains why each held pod waits, by the name of the pod. */
     Map<String, String> causes(Set<String> declined, List<NodeMaintenance> resources) {
         Map<String, NodeMaintenance> byName =
                 resources.stream().collect(Collectors.toMap(m -> m.getMetadata().getName(), m -> m));
@@ -250,7 +271,10 @@ final class RequestedDrains {
                         || (pod.running() && pod.reach().started().isEmpty()));
     }
 
-    /** The cluster of a pod that has crashed ever since it was created is not known, but its controller is. */
+    /**
+     * Returns whether two pods belong to the same Redis cluster. Pods with the same controller count too, because the
+     * operator does not know the cluster of a pod that has crashed ever since it was created.
+     */
     private boolean ofOneCluster(PodFacts one, PodFacts other) {
         Optional<ClusterMemory> cluster = running.namespace().clusters().ofPod(one.name());
         return (cluster.isPresent()
@@ -258,7 +282,10 @@ final class RequestedDrains {
                 || one.hasControllerOf(other);
     }
 
-    /** A pod that waits for its turn cannot tell what ends the wait. The maintenance that it waits for can. */
+    /**
+     * Returns the stalled or slow maintenance behind which the pod's maintenance is queued. Only the status of that
+     * maintenance says what would end the wait.
+     */
     private Optional<MaintenanceRequest> awaited(MaintenanceRequest m, PodFacts pod) {
         Set<ClusterId> own = running.clustersOf(new DrainTarget.Pod(pod.name()));
         return all.stream()
@@ -271,12 +298,19 @@ final class RequestedDrains {
                 .min(Comparator.comparing(other -> !awaitsReplica(other)));
     }
 
-    /** Such a maintenance keeps its turn, while a stalled one may be of a pod that only counts as down. */
+    /**
+     * Returns whether the maintenance waits for a replica to get in sync. Such a maintenance is the more likely cause
+     * of a wait, because it keeps its turn. Any other stalled maintenance may block nobody, and its pod may only count
+     * as down.
+     */
     private static boolean awaitsReplica(MaintenanceRequest m) {
         return m.stage() == Stage.COPYING || m.isStalledBy(Reason.WaitingForReplica);
     }
 
-    /** The status of a worker quotes one of its pods, which may be of another cluster. */
+    /**
+     * Returns the pod's own maintenance if that is still waiting, and otherwise {@code m}. The status of a worker's
+     * maintenance quotes only one of its pods, which may belong to another cluster.
+     */
     private MaintenanceRequest mostTelling(MaintenanceRequest m, PodFacts pod) {
         return m.parts(all).stream()
                 .filter(own -> own.pod().equals(pod.name())
@@ -286,7 +320,10 @@ final class RequestedDrains {
                 .orElse(m);
     }
 
-    /** Returns for each pod that was asked to leave whether it waits for nothing slow. Its maintenance may not have started yet. */
+    /**
+     * Returns for each pod that was asked to stop whether its release can be expected soon, because its maintenance
+     * waits for nothing slow. A maintenance that is about to start counts as quick too.
+     */
     Map<String, Boolean> underWay(Set<String> declined) {
         return asked.stream()
                 .collect(Collectors.toMap(

@@ -36,9 +36,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/**
- * Observes how far each automatic maintenance of a namespace is.
- */
+/** Works out how far each automatic maintenance of a namespace has come, and where its pods run now. */
 record RunningDrains(
         List<MaintenanceRequest> all,
         List<PodFacts> pods,
@@ -52,7 +50,10 @@ record RunningDrains(
         return namespace.drains();
     }
 
-    /** Tells the passes of the namespace what is asked for, and where the pods are. */
+    /**
+     * Stores in the memory of the namespace which workers and pods are asked to stop, and where the pods run now. The
+     * reconciliations of the clusters read it from there.
+     */
     void publish(Map<DrainTarget, Signal> signals, List<MaintenanceRequest> current) {
         List<MaintenanceRequest> automatic =
                 all.stream().filter(MaintenanceRequest::automatic).toList();
@@ -65,7 +66,7 @@ record RunningDrains(
         signals.forEach((target, signal) -> demands.put(target, new Demand(signal, Duration.ZERO, Duration.ZERO, 0)));
         for (MaintenanceRequest m : current) {
             known().lastTurn().put(m.target(), now);
-            // one pod that has left is progress, even if others remain
+            // Reset the count of turns without an eviction once any pod is off the worker, even if other pods remain.
             if (ofPods(m).stream().anyMatch(own -> where(own) != Pods.HERE)) {
                 known().fruitlessTurns().remove(m.target());
             }
@@ -77,7 +78,10 @@ record RunningDrains(
         known().setActivity(new DrainActivity(demands, whereabouts));
     }
 
-    /** Adds the ends that the order of each cluster demands. A maintenance that ends anyway need not give way. */
+    /**
+     * Adds actions that end the maintenances that have to give way to another maintenance of their cluster, as
+     * {@link RequestOrder} decides. A maintenance that already ends in {@code planned} gets no second action.
+     */
     List<DrainAction> withThoseGivingWay(List<DrainAction> planned) {
         Map<String, PodFacts> byName = pods.stream().collect(Collectors.toMap(PodFacts::name, pod -> pod));
         PodRecords records = new PodRecords(all, snapshots, byName);
@@ -131,7 +135,10 @@ record RunningDrains(
                         target instanceof DrainTarget.Pod ? pod.name().equals(target.name()) : pod.isOn(target.name()));
     }
 
-    /** Returns whether all that is left of a worker's maintenance is the way home of its pods, and roles that wait for other pods. */
+    /**
+     * Returns whether a worker's maintenance has only two kinds of work left: to move pods back to the worker, and to
+     * restore roles that have to wait for other pods.
+     */
     boolean onlyRemembersHomes(MaintenanceRequest m) {
         return !ofPods(m).isEmpty()
                 && ofPods(m).stream().allMatch(own -> where(own) != Pods.HERE || own.stage() == Stage.POSTPONED);
@@ -147,7 +154,10 @@ record RunningDrains(
         return m.isOfWorker() ? m.parts(all) : List.of(m);
     }
 
-    /** Also returns the pods of a worker that have no NodeMaintenance yet. */
+    /**
+     * Returns the requests for all pods of the maintenance, including the pods of a worker that have no NodeMaintenance
+     * yet.
+     */
     private Stream<MaintenanceRequest> withPending(MaintenanceRequest m) {
         return Stream.concat(ofPods(m).stream(), m.pending(all).stream());
     }
@@ -164,7 +174,10 @@ record RunningDrains(
         return awaitsOnly(m, lacksStatefulSet.and(this::hadNoOtherOwner)) ? Pods.DELETED : where;
     }
 
-    /** A snapshot names the controller of its pod, unless that is a StatefulSet. */
+    /**
+     * Returns whether the pod had no controller other than a StatefulSet. A snapshot records the controller of its pod
+     * only if that controller is not a StatefulSet.
+     */
     private boolean hadNoOtherOwner(String pod) {
         return placements()
                 .noneMatch(p -> p.podName().equals(pod) && p.controller().isPresent());
@@ -196,7 +209,10 @@ record RunningDrains(
                 && pods.stream().noneMatch(pod -> names.contains(pod.name()));
     }
 
-    /** A successor that does not become ready holds up nobody for long: the safety checks of the next maintenance count it as down. */
+    /**
+     * Returns where the pod of a single-pod maintenance is. A replacement pod that never becomes ready blocks no other
+     * maintenance for long, because the safety checks of the next maintenance count it as down.
+     */
     private Pods whereOne(MaintenanceRequest m) {
         Optional<PodFacts> pod = podOf(m);
         boolean restarted = m.deletion().isPresent()
@@ -212,7 +228,11 @@ record RunningDrains(
         return Children.podOf(m.name(), m.pod(), pods);
     }
 
-    /** @param m the maintenance of a worker, or of one of its pods */
+    /**
+     * Returns where the pods of the maintenance run, compared with the drained worker.
+     *
+     * @param m the maintenance of a worker, or of one of its pods
+     */
     private Pods whereAll(MaintenanceRequest m) {
         List<Optional<PodFacts>> found = withPending(m).map(this::podOf).toList();
 
@@ -227,13 +247,19 @@ record RunningDrains(
         return found.stream().flatMap(Optional::stream).allMatch(this::arrived) ? Pods.ELSEWHERE : Pods.ARRIVING;
     }
 
-    /** A pod that was down when its maintenance began may never be ready on another worker. */
+    /**
+     * Returns whether the operator need not wait for the pod any longer. That is the case if the pod is ready, or if it
+     * was already down when its maintenance began, because it may then never become ready.
+     */
     private boolean arrived(PodFacts pod) {
         return pod.ready()
                 || placements().anyMatch(p -> p.wasDown() && p.podName().equals(pod.name()));
     }
 
-    /** No wait makes such a pod a copy again: it was down before, or its status says that it does not start. */
+    /**
+     * Returns whether a replaced or moved pod is not ready, and waiting will not make it a working copy of its shard.
+     * Either the pod was already down before its maintenance, or its status says that it cannot start.
+     */
     private boolean failsElsewhere(MaintenanceRequest m) {
         return where(m) != Pods.HERE
                 && podOf(m).filter(pod -> !pod.ready() && pod.kubernetesNode().isPresent())
@@ -245,7 +271,10 @@ record RunningDrains(
         return lasts(known().awaySince(), m, where(m) != Pods.HERE);
     }
 
-    /** A pod that has to move first is at work until its eviction, unless that has stalled. */
+    /**
+     * Returns for how long the maintenance has had no work under way. If a pod has to move to another worker first, the
+     * maintenance counts as working until that pod is evicted, unless the maintenance is stalled.
+     */
     private Duration quiet(MaintenanceRequest m) {
         boolean rests = ofPods(m).stream()
                 .allMatch(own -> where(own) != Pods.HERE

@@ -3,7 +3,10 @@ package dev.redismaintenance.operator.drains;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import java.util.regex.Pattern;
 
-/** Pods that their names alone select, because an eviction shows no labels: all pods of a StatefulSet, or else a single pod. */
+/**
+ * Identifies all pods of a StatefulSet, or else a single pod. The pods are selected by name only, because the request
+ * for an eviction does not contain the labels of the pod.
+ */
 public record Workload(String namespace, String name, boolean statefulSet) {
     static Workload of(String namespace, PodFacts pod) {
         return pod.reach()
