@@ -10,12 +10,21 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** Keeps the label on the pods whose worker a cluster cannot lose. The label is all that is stored about this warning. */
+/**
+ * Sets and removes the {@code placement-at-risk} label. The label marks the pods on a worker whose failure the cluster
+ * would not survive. Nothing else is stored about this warning.
+ */
 public record AtRiskPods(Kubernetes kubernetes, String namespace) {
-    /** A few pods are enough to name the workers, and to keep the warning while pods are recreated one by one. */
+    /**
+     * Only the pods of this many risks are labelled. A few labels are enough to name the workers, and to keep the
+     * warning while pods are recreated one by one.
+     */
     private static final int MOST_RISKS = 10;
 
-    /** Moves the labels of a labelled cluster to its present risks, or removes them. Changes nothing while the view is in doubt. */
+    /**
+     * Updates the labels of a cluster that already has some, so that they match its present risks. Nothing changes
+     * while the nodes disagree, or while a primary with slots is unreachable or its worker is unknown.
+     */
     public void refresh(ClusterView view) throws KubernetesException {
         boolean certain = view.agreed()
                 && view.voters().findAny().isPresent()

@@ -15,10 +15,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reports the workers of {@link AtRiskPods}, and ends the warning when a cluster can lose any one worker again. It remembers nothing, so
- * every operator process reports the same, also after a restart. Without labelled pods it makes no request.
+ * Reports the workers whose pods {@link AtRiskPods} has labelled, and removes the labels once their cluster survives
+ * the failure of any one worker again. It keeps no state, so every operator process reports the same workers, also
+ * after a restart. It makes no request while no pod is labelled.
  *
- * @param workers receives the Kubernetes Nodes with labelled pods, by namespace
+ * @param workers receives the workers that have labelled pods, by namespace
  */
 public record PlacementMonitor(
         Kubernetes kubernetes, ClusterOverview overview, Consumer<Map<String, Set<String>>> workers) {
@@ -52,7 +53,10 @@ public record PlacementMonitor(
         }
     }
 
-    /** Roles are temporary during a maintenance, which updates the labels when it ends. */
+    /**
+     * A cluster in maintenance is skipped, because its roles are temporary. The maintenance updates the labels itself
+     * when it ends.
+     */
     private static boolean inMaintenance(ClusterView view) {
         return view.all().stream().anyMatch(m -> m.pod().flatMap(PodFacts::mark).isPresent());
     }

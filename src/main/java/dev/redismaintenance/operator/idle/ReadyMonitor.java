@@ -23,14 +23,20 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Checks every second that {@code Ready} is still true, because people shut workers down on its word. A pass asks every server a dozen
- * questions. It would find the same again as long as the few relevant servers see the same cluster and nothing has changed in Kubernetes
- * about this cluster, so this class compares only that.
+ * Checks cheaply every second whether the {@code Ready} condition of a maintenance may be outdated, because people rely
+ * on that condition to shut workers down.
+ *
+ * <p>A full reconciliation pass asks every server a dozen questions. A pass would find nothing new as long as the few
+ * relevant servers report the same topology, and no Kubernetes object of the cluster has changed. This class compares
+ * only these two things, and asks for a pass when one of them changes.
  */
 public final class ReadyMonitor {
     public static final Duration INTERVAL = Duration.ofSeconds(1);
 
-    /** A pass at this interval finds what the readings do not show, such as a changed Secret or account. */
+    /**
+     * A full pass runs at least this often. It finds the changes that the cheap check cannot see, such as a changed
+     * Secret or Redis user.
+     */
     private static final Duration FULL_CHECK = Duration.ofSeconds(60);
 
     private static final int MOST_SERVERS = 8;
@@ -39,12 +45,22 @@ public final class ReadyMonitor {
     private final TopologyProbes probes;
     private final Map<WorkItem, Monitored> monitored = new ConcurrentHashMap<>();
 
-    /** @param pods those whose changes count; empty if a change of any pod of the namespace does */
+    /**
+     * The servers and pods that the cheap check watches.
+     *
+     * @param pods the names of the pods whose changes count. An empty set stands for all pods of the namespace
+     */
     public record Scope(Set<Endpoint> servers, Set<String> pods) {
-        /** The NodeMaintenances of a worker's pods monitor the servers. */
+        /**
+         * The scope for the maintenance of a worker. It has no servers, because the maintenances of the worker's pods
+         * already watch them.
+         */
         public static final Scope WORKER = new Scope(Set.of(), Set.of());
 
-        /** A member that does not answer may return in a pod of any name. */
+        /**
+         * Returns the scope for the maintenance of a pod. All pods of the namespace are watched while a node does not
+         * answer, because that node may return in a pod with any name.
+         */
         public static Scope ofPod(Observation seen) {
             Situation s = seen.situation();
             Set<Endpoint> servers = relevantNodes(s)
@@ -66,7 +82,12 @@ public final class ReadyMonitor {
         }
     }
 
-    /** @param version stays the same while nothing changes about the pods; empty if the informers cannot tell */
+    /**
+     * The result of one cheap check.
+     *
+     * @param version a value that stays the same while nothing about the watched pods changes; empty if the informers
+     *     cannot tell
+     */
     private record Reading(Optional<Object> version, Map<Endpoint, String> answers) {}
 
     private record Monitored(Scope scope, AtomicReference<Optional<Reading>> last) {}
@@ -76,16 +97,20 @@ public final class ReadyMonitor {
         this.probes = new TopologyProbes(servers, executor);
     }
 
-    /** Returns the time until the next pass, if the readings can stand in for more frequent ones. */
+    /**
+     * Returns the long interval between full passes if the cheap check is enough in between. Returns empty if the
+     * caller has to keep its usual, shorter interval.
+     */
     public Optional<Duration> rest(String namespace, Scope scope) {
-        // only a pass shows that an unreachable server is back, or that a worker has a new pod
+        // A scope without pods stands for a worker, or for a cluster with an unreachable server. Only a full pass shows
+        // that the worker has a new pod, or that the server is back.
         return kubernetes
                 .version(namespace)
                 .filter(known -> !scope.pods().isEmpty())
                 .map(known -> FULL_CHECK);
     }
 
-    /** Sets what is monitored for the item from now on. */
+    /** Sets which servers and pods are watched for the cluster or worker from now on. An empty scope ends the watch. */
     public void monitor(WorkItem item, Optional<Scope> scope) {
         monitored.compute(
                 item,
@@ -96,10 +121,11 @@ public final class ReadyMonitor {
     }
 
     /**
-     * Names the items whose reading is their first, or differs from the one before. So a pass follows each change. It does not wait for
-     * the servers, so a silent one delays no other cluster.
+     * Runs the cheap check for each watched cluster or worker. It reports each one whose result is its first, or
+     * differs from its previous result, so that a full pass follows every change. The method does not wait for the
+     * servers, so a server that does not answer delays no other cluster.
      *
-     * @param outdated is called on any thread
+     * @param outdated receives each cluster or worker that needs a pass. It may be called on any thread
      */
     public void check(Consumer<WorkItem> outdated) {
         monitored.forEach((item, one) -> read(item.namespace(), one.scope())
@@ -117,7 +143,10 @@ public final class ReadyMonitor {
         return probes.of(scope.servers()).thenApply(answers -> new Reading(version, answers));
     }
 
-    /** Returns the node itself and those that have its shard now. Each of them sees slots change their owner, and nodes fail. */
+    /**
+     * Returns the node in maintenance, the primaries that now own the slots of its shard, and their replicas. Each of
+     * these nodes notices when slots change their owner, or when a node fails.
+     */
     private static Stream<NodeId> relevantNodes(Situation s) {
         List<NodeId> owners =
                 s.ownersOfShard().stream().map(Member::id).sorted().toList();

@@ -13,7 +13,9 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
-/** Asks servers how they see the cluster. A server that has not answered the last question yet gets no other. */
+/**
+ * Asks Redis servers for their view of the cluster. A server gets no new request while its last request is unanswered.
+ */
 final class TopologyProbes {
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
     private static final String SILENT = "does not answer in time";

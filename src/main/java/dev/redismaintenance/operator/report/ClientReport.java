@@ -50,7 +50,10 @@ final class ClientReport {
         }
     }
 
-    /** A stale client goes on trying the old address, so the silence at a restarted server does not show that it has recovered. */
+    /**
+     * Returns whether the server has restarted since the condition named stale clients. A stale client keeps trying the
+     * server's old address, so a restarted server without such clients does not show that they have recovered.
+     */
     private static boolean restartedSince(Situation s, Condition named) {
         return TimeText.isTime(named.getLastTransitionTime())
                 && s.pod()
@@ -59,7 +62,10 @@ final class ClientReport {
                         .isPresent();
     }
 
-    /** Quotes what the pods of a worker report, and what a dry run foresees for those that have not begun. */
+    /**
+     * Adds the conditions for the maintenance of a worker. They quote the conditions of the worker's pods. In a dry
+     * run, they also have the predicted effects for pods whose maintenance has not begun.
+     */
     static void ofMachine(ConditionList conditions, NodeMaintenance resource, WorkerObservation seen) {
         List<Remark> stale = Remark.ofPods(seen, ConditionType.StaleClients).toList();
         List<Remark> named =

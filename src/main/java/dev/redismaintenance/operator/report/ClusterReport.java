@@ -20,10 +20,17 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Computes the status of a resource with {@code reportCluster}. It holds no value that changes while the cluster is at rest. */
+/**
+ * Computes the status of a NodeMaintenance with {@code reportCluster}, which lists the nodes of the cluster. The status
+ * contains no value that changes while the cluster stays the same, so it is rarely written.
+ */
 public record ClusterReport(NodeMaintenance resource, String now) {
 
-    /** @param released the pods whose maintenance was Ready before the servers were asked */
+    /**
+     * Returns the status for the observed cluster.
+     *
+     * @param released the pods whose maintenance was Ready before the servers were asked
+     */
     public NodeMaintenanceStatus of(ClusterOverview.Seen seen, Set<String> released) {
         if (seen.problem().isPresent()) {
             return failed(seen.problem().get());
@@ -40,7 +47,7 @@ public record ClusterReport(NodeMaintenance resource, String now) {
         return status;
     }
 
-    /** Returns a status without members, because the earlier ones may be outdated. */
+    /** Returns a status that reports the problem and lists no nodes, because the earlier list may be outdated. */
     public NodeMaintenanceStatus failed(Trouble trouble) {
         ConditionList conditions = new ConditionList(resource, now);
         conditions.add(ConditionType.Ready, ConditionStatus.False, trouble.reason(), trouble.message());
@@ -56,7 +63,10 @@ public record ClusterReport(NodeMaintenance resource, String now) {
         return status;
     }
 
-    /** An empty text becomes null, because it is not stored: the status that is read back would differ at every look. */
+    /**
+     * Uses null instead of an empty string, because an empty string is not stored. The status that is read back would
+     * otherwise always differ from the computed status.
+     */
     private static MemberStatus member(Member member, Set<String> released) {
         Optional<PodFacts> pod = member.pod();
         return new MemberStatus(
@@ -68,7 +78,8 @@ public record ClusterReport(NodeMaintenance resource, String now) {
                 member.primary().map(NodeId::value).orElse(null),
                 member.slots().isEmpty() ? null : member.slots().toString().replace(' ', ','),
                 member.reachable() && !member.failing(),
-                // the mark stays until the roles are back, so its removal tells the plugin that this report is outdated
+                // The pod keeps its maintenance label until the roles are restored. If the label is gone while the
+                // report still shows it, kubectl rladmin knows that the report is outdated.
                 pod.flatMap(PodFacts::mark).isPresent(),
                 pod.map(PodFacts::name).filter(released::contains).isPresent());
     }

@@ -17,8 +17,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Adds the condition {@code KeysLost}. It has one sentence for each pod, and the first one stays until the next maintenance starts: a new
- * operator process has not seen the loss, and a second one has seen other numbers.
+ * Adds the condition {@code KeysLost}, with one sentence for each pod that has lost keys. The first sentence about a
+ * pod stays until the next maintenance starts. It is never computed again, because a restarted operator process has not
+ * seen the loss, and a second operator process may have seen other numbers of keys.
  */
 public final class LostKeysReport {
     private static final int MOST_PODS = 10;

@@ -22,10 +22,16 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Finds what a further failure or a lack of memory would cost beyond what it did when the snapshot was taken. A pure function. */
+/**
+ * Finds the risks that a maintenance adds to a cluster: what a further failure or a lack of memory would cost now,
+ * compared with the time of the snapshot. This is a pure function.
+ */
 final class MaintenanceRisks {
     private static final int MOST_NAMES = 5;
-    /** The data grows meanwhile, and the return counts it key by key, which gives more than {@code used_memory_dataset}. */
+    /**
+     * The safety factor for the size of the data that has to move back. The data grows during the maintenance. The
+     * return of the slots also measures the data key by key, which gives more than {@code used_memory_dataset}.
+     */
     private static final double GROWTH = 1.1;
 
     private final Situation s;
@@ -40,7 +46,11 @@ final class MaintenanceRisks {
         this.before = recorded.withoutMaintenances();
     }
 
-    /** @param machineDown the nodes on the target's machine count as gone */
+    /**
+     * Returns one remark for each risk.
+     *
+     * @param machineDown whether all nodes on the worker of the pod in maintenance count as down
+     */
     static Stream<Remark> of(Situation s, boolean machineDown) {
         return s.recorded()
                 .map(r -> new MaintenanceRisks(s, r.placement(), machineDown ? s.machineOfTarget() : Set.of()).all())
@@ -76,7 +86,7 @@ final class MaintenanceRisks {
         long voters = s.view().voters().count();
         Map<String, Long> were = countEach(votersBefore().flatMap(p -> p.kubernetesNode().stream()));
         long survived = survives(votersBefore().count());
-        // a cluster that survives no failure at all has the first risk
+        // A worker with a single primary is not named. If that one failure is too many, fewerVoters covers the risk.
         return countEach(s.view().voters().flatMap(m -> m.machine().stream())).entrySet().stream()
                 .filter(on -> on.getValue() > 1
                         && on.getValue() > survives(voters)
@@ -129,7 +139,8 @@ final class MaintenanceRisks {
             sentences.add("A primary that has these slots beside its own (" + names(limited)
                     + ") reaches its maxmemory sooner, and then evicts keys or refuses writes");
         }
-        // a node that imports a slot ignores what others say of its owner (clusterUpdateSlotsConfigWith)
+        // A node that imports a slot ignores what other nodes say about the slot's owner
+        // (clusterUpdateSlotsConfigWith).
         if (ends.stream()
                 .flatMap(m -> Room.way(m, s.rights().keyLoss()).stream())
                 .anyMatch(MoveWay.KEY_BY_KEY::equals)) {
@@ -161,7 +172,10 @@ final class MaintenanceRisks {
         return end.report().filter(r -> r.way() == MoveWay.ATOMIC_FROM_TARGET).isPresent() && canFailOver(end);
     }
 
-    /** The replicas of the node count as they were, because a node without slots may have lost them. */
+    /**
+     * Returns whether the source or target of a migration has or had a replica. Replicas in the snapshot count too,
+     * because a node may lose its replicas while it has no slots.
+     */
     private boolean canFailOver(Member end) {
         return replicasBefore(end.id()) + s.view().replicasOf(end.id()).size() > 0;
     }
@@ -175,7 +189,11 @@ final class MaintenanceRisks {
         return node.setting(Setting.APPEND_ONLY).filter("no"::equals).isPresent();
     }
 
-    /** A shard without replicas waits for its primary, and loses nothing that is in the AOF. A failover is faster, but can lose writes. */
+    /**
+     * Returns the risk of a shard that has a replica only during the maintenance. Without a replica, the shard waits
+     * for its failed primary, and loses nothing that is in the AOF. With a replica, the shard fails over, which is
+     * faster but can lose writes.
+     */
     private Optional<Remark> onlyReplica() {
         return Optional.of(new Remark(
                         Finding.TemporaryReplica,
@@ -196,8 +214,9 @@ final class MaintenanceRisks {
     }
 
     /**
-     * Only the shards of this maintenance count: those on its worker, and those that have lent it a replica. In the maintenance of a whole
-     * worker, each pod names only its own shard, because the worker's status quotes all of them.
+     * Returns a remark for each shard that has fewer replicas because of this maintenance. These are the shards on the
+     * pod's worker, and the shards that have lent a replica as a spare. In the maintenance of a whole worker, a pod
+     * omits the shards of the worker's other pods, because the worker's status quotes all its pods.
      */
     private Stream<Remark> fewerReplicas() {
         Stream<NodeId> lenders = s.loans().stream().flatMap(loan -> loan.former().stream());
@@ -223,7 +242,8 @@ final class MaintenanceRisks {
                 : Plural.of(has, "replica") + " instead of " + had;
         boolean byMachine = has < s.view().replicasOf(primary.id()).size();
         String subject = (byMachine ? "While the worker is down, " : "Primary ") + primary.name();
-        // the copy on the node's own volume is replaced by that of the spare, even if the spare has restarted empty
+        // A shard that had no replica is at risk too once a spare serves it. The spare's data later replaces the copy
+        // on the node's own volume, even if the spare has restarted empty.
         boolean dependsOnSpare =
                 has == 0 && hasTemporaryReplica() && s.ownersOfShard().contains(primary);
         return has < had || dependsOnSpare
@@ -242,7 +262,7 @@ final class MaintenanceRisks {
                 .filter(p -> p.role() == Role.PRIMARY && !p.slots().isEmpty());
     }
 
-    /** Returns how many voters may fail at a time, so that more than half remain. */
+    /** Returns how many primaries with slots may fail at the same time while more than half of them remain. */
     private static long survives(long voters) {
         return WorkerLoss.mostPrimaries((int) voters);
     }

@@ -9,7 +9,7 @@ import java.util.Optional;
  * What was decided for the maintenance of a pod.
  *
  * @param rehearsal the planned steps of a dry run
- * @param stopMove a running slot migration is no longer wanted
+ * @param stopMove whether a running slot migration has to stop, because it is no longer wanted
  */
 public record PodDecision(
         Decision decision, Optional<Rehearsal> rehearsal, boolean stopMove, StaleClients staleClients) {

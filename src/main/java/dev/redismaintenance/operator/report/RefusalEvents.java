@@ -6,14 +6,18 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reports a refused write that belongs to no NodeMaintenance, and so to no status, by an event on the controllers of the pods. */
+/**
+ * Reports a write that the API server has refused, as an event on the controllers of the pods. It is used for writes
+ * that belong to no NodeMaintenance, so that no status can show the refusal.
+ */
 public record RefusalEvents(Kubernetes kubernetes) {
     private static final Logger LOG = LoggerFactory.getLogger(RefusalEvents.class);
 
     /**
-     * Does nothing for another kind of failure. The same text gives one event for each controller, however often it is reported.
+     * Publishes the event if a quota, a policy, a webhook or the schema has refused the write, and ignores any other
+     * failure. The same text gives only one event for each controller, however often it is reported.
      *
-     * @param consequence what does not happen
+     * @param consequence says what cannot happen because of the refusal
      */
     public void publish(String namespace, List<String> pods, String consequence, KubernetesException failure) {
         if (!failure.refused()) {

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 record Remark(Finding kind, String sentence) {
     private static final int MOST_SENTENCES = 12;
 
-    /** Returns what the pods of a worker report in this condition. */
+    /** Returns the messages that the maintenances of a worker's pods have in the condition of this type. */
     static Stream<Remark> ofPods(WorkerObservation worker, ConditionType type) {
         return worker.children().stream()
                 .flatMap(pod -> ConditionList.find(pod, type).stream())
@@ -22,7 +22,10 @@ record Remark(Finding kind, String sentence) {
                         reported -> Finding.of(reported).map(kind -> new Remark(kind, reported.getMessage())).stream());
     }
 
-    /** Adds the condition if there is a remark. The worst one comes first, and gives the reason. */
+    /**
+     * Adds the condition if there is at least one remark. The most serious remark comes first in the message, and
+     * determines the reason of the condition.
+     */
     static void add(ConditionList conditions, ConditionType type, Stream<Remark> remarks) {
         List<Remark> worstFirst =
                 remarks.sorted(Comparator.comparing(Remark::kind)).toList();

@@ -21,31 +21,41 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Adds the conditions {@code ReducedRedundancy} and {@code NodesDiffer}. The status is written before each step, so it names a risk before
- * that arises.
+ * Adds the conditions {@code ReducedRedundancy} and {@code NodesDiffer}. The status is written before each step, so it
+ * names a risk before the step causes that risk.
  */
 final class RiskReport {
-    /** The steps that can decide on a way. The rest of the maintenance is rehearsed before them; other steps change no cost. */
+    /**
+     * The steps that can determine how a node gets into maintenance. Before each of them, the rest of the maintenance
+     * is simulated to predict the risks. The other steps do not change the risks.
+     */
     private static final Set<Step.Kind> DECIDING =
             Set.of(Step.Kind.TakeSnapshot, Step.Kind.RecordLoan, Step.Kind.RecordTransfers, Step.Kind.Handover);
 
     private RiskReport() {}
 
-    /** @param dryRun the rehearsal, if only the plan was asked for */
+    /**
+     * Adds the conditions while a pod is on its way into maintenance.
+     *
+     * @param dryRun the simulated steps, if the maintenance is a dry run
+     */
     static void entering(
             ConditionList conditions, Situation s, Request request, Decision decision, Optional<Rehearsal> dryRun) {
         Optional<Situation> end = dryRun.map(Rehearsal::last).or(() -> foreseen(s, request, decision));
         end.ifPresentOrElse(
                 last -> Remark.add(conditions, ReducedRedundancy, MaintenanceRisks.of(last, true)),
                 () -> keep(conditions, ReducedRedundancy, s));
-        // a node that is away cannot be compared
+        // An unreachable node cannot be compared with other nodes, so the earlier condition stays.
         end.filter(last -> last.target().filter(Member::reachable).isPresent())
                 .ifPresentOrElse(
                         last -> Remark.add(conditions, NodesDiffer, differences(TakeoverNotes.entering(last))),
                         () -> keep(conditions, NodesDiffer, s));
     }
 
-    /** Returns the situation in maintenance, or empty if this decision tells nothing new about it. */
+    /**
+     * Returns the situation that the cluster will be in once the pod is in maintenance. Returns empty if this decision
+     * tells nothing new about that situation.
+     */
     private static Optional<Situation> foreseen(Situation s, Request request, Decision decision) {
         if (decision instanceof Decision.Act act && DECIDING.contains(act.step().kind())) {
             return Optional.of(Rehearsal.of(s, request, true).last());
@@ -58,7 +68,10 @@ final class RiskReport {
         conditions.before(type).filter(c -> s.begun()).ifPresent(conditions::keep);
     }
 
-    /** The risks end one by one on the way back. What remains after the restore is a difference, which {@code Restored} names. */
+    /**
+     * Adds the conditions while a pod returns to service, when the risks disappear one by one. Both conditions end with
+     * the restore. The condition {@code Restored} names anything that still differs from the snapshot then.
+     */
     static void leaving(ConditionList conditions, Situation s, Decision decision) {
         if (s.begun() && !(decision instanceof Decision.Done) && decision.reason() != Reason.CleaningUp) {
             Remark.add(conditions, ReducedRedundancy, MaintenanceRisks.of(s, false));
@@ -66,7 +79,10 @@ final class RiskReport {
         }
     }
 
-    /** Quotes what the pods of a worker report, and what is foreseen for those that have not begun. */
+    /**
+     * Adds the conditions for the maintenance of a worker. They quote the conditions of the worker's pods, and have the
+     * predicted risks for pods whose maintenance has not begun.
+     */
     static void ofMachine(ConditionList conditions, WorkerObservation seen, boolean entering) {
         List<Situation> ends = seen.situation().rehearsed().stream()
                 .filter(pod -> entering)

@@ -16,8 +16,9 @@ public final class InformerHealth {
     private InformerHealth() {}
 
     /**
-     * Returns the informers that are not watching, except those that are refused and not needed. A deleted namespace takes its Role with
-     * it, so a namespace whose pods are forbidden is left out: it must not keep the operator from serving the others.
+     * Returns the informers that should be watching but are not. An optional informer does not count if the operator
+     * lacks the permission for it. No informer of a namespace counts if the operator may not read the pods there: a
+     * deleted namespace takes its Role with it, and must not keep the operator from serving the other namespaces.
      */
     static List<InformerState> lacking(List<InformerState> states) {
         Set<String> lost = states.stream()
@@ -31,7 +32,10 @@ public final class InformerHealth {
                 .toList();
     }
 
-    /** The operator is alive unless an informer has stopped for good. A restart would not help one that is still trying. */
+    /**
+     * The operator is alive unless an informer has stopped for good. Restarting the operator would not help an informer
+     * that is still trying to connect.
+     */
     public static HealthCheckResponse liveness(List<InformerState> states) {
         return response(states, states.stream().noneMatch(state -> state.phase() == InformerState.Phase.STOPPED));
     }

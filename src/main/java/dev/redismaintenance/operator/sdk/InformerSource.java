@@ -22,13 +22,17 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Starts and stops the {@link Informers} with the operator, together with the readiness gates that they drive.
- * It passes on what the SDK's informer reports of NodeMaintenances, so that they need no second one.  The maintenance of a worker is
- * reconciled when that of one of its pods comes to rest or is gone.
+ * Starts and stops the {@link Informers} together with the operator, and updates the readiness gates of pods when the
+ * informers report a change. It passes the events of the SDK's informer for NodeMaintenances on to the operator's
+ * cache, so that no second informer is needed. It also triggers the reconciliation of a worker's maintenance when the
+ * maintenance of one of its pods starts to wait, has finished, or is gone.
  */
 public final class InformerSource extends AbstractEventSource<Void, NodeMaintenance>
         implements ResourceEventAware<NodeMaintenance> {
-    /** The start waits this long for the first lists. Until they are complete, reconciliations list for themselves. */
+    /**
+     * The start waits this long for the informers to load their first lists. Until these lists are complete, each
+     * reconciliation lists the objects from the API server itself.
+     */
     private static final Duration FIRST_LISTS = Duration.ofSeconds(5);
 
     private static final int GATE_THREADS = 8;
@@ -47,7 +51,10 @@ public final class InformerSource extends AbstractEventSource<Void, NodeMaintena
         });
     }
 
-    /** Returns this source, which from now on knows the state of the controller's own informers. */
+    /**
+     * Connects this event source to the controller, so that it can report the health of the SDK's own informers, and
+     * stop the passes at shutdown. Returns this event source.
+     */
     InformerSource of(EventSourceContext<NodeMaintenance> context, Runnable stopPasses) {
         onStop = stopPasses;
         maintenances = Optional.of((InformerWrappingEventSourceHealthIndicator<?>) context.getPrimaryCache());
@@ -59,7 +66,10 @@ public final class InformerSource extends AbstractEventSource<Void, NodeMaintena
         informers.gatedPods().forEach((namespace, pods) -> pods.forEach(pod -> checkGate(namespace, pod)));
     }
 
-    /** The SDK does not report its own write of the finalizer as a change (5.3.2), so the cache learns of that from here. */
+    /**
+     * Puts the resource into the cache. This is needed after the SDK has added the finalizer, because the SDK does not
+     * report its own write as a change (version 5.3.2).
+     */
     void remember(NodeMaintenance resource) {
         informers.maintenances().put(resource);
     }
@@ -148,7 +158,12 @@ public final class InformerSource extends AbstractEventSource<Void, NodeMaintena
                         new ResourceID(owner.getName(), resource.getMetadata().getNamespace())));
     }
 
-    /** @param progress the stage or the spec has changed. Other changes of a worker's maintenance concern no cluster */
+    /**
+     * Tells the informers which clusters a changed NodeMaintenance concerns, and checks the readiness gate of its pod.
+     *
+     * @param progress whether the stage or the spec has changed. Such a change of a worker's maintenance concerns all
+     *     clusters of the namespace, and any other change of it concerns none
+     */
     private void changed(NodeMaintenance resource, boolean progress) {
         String namespace = resource.getMetadata().getNamespace();
         Optional<String> own = Optional.ofNullable(resource.getSpec()).map(NodeMaintenanceSpec::getPodName);

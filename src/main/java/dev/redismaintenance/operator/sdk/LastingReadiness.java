@@ -13,12 +13,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The readiness check. A pod is ready from the first time that its caches are complete. An outage of the API server hits all pods at
- * once, and the webhook's Service would otherwise be empty when the API server returns. The log reports such an outage instead.
+ * The readiness check of the operator. An operator pod becomes ready when its caches are first complete, and then stays
+ * ready. An outage of the API server hits all operator pods at once. If they became unready, the webhook's Service
+ * would have no endpoints when the API server returns. The log reports such an outage instead.
  */
 public final class LastingReadiness implements HealthCheck {
     private static final Logger LOG = LoggerFactory.getLogger(LastingReadiness.class);
-    /** The first warning waits this long too, because every watch has a short gap every few minutes. */
+    /**
+     * The time between two warnings about failing watches. The first warning waits this long too, because every watch
+     * has a short gap every few minutes.
+     */
     private static final Duration WARN_EVERY = Duration.ofMinutes(1);
 
     private final Supplier<List<InformerState>> informers;

@@ -25,7 +25,10 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs the passes of the loop from a queue, and removes the finalizer of each maintenance that has ended. */
+/**
+ * Runs the reconciliation passes from a work queue, and removes the finalizer of each deleted NodeMaintenance that has
+ * ended.
+ */
 public final class PassRunner {
     private static final Logger LOG = LoggerFactory.getLogger(PassRunner.class);
 
@@ -91,8 +94,9 @@ public final class PassRunner {
     }
 
     /**
-     * The SDK must not do this. It would note under the resource's name that the deletion was processed, and ignore the timers of a new
-     * resource of that name for ever (5.3.2, {@code RecreatedIT}).
+     * Removes the operator's finalizer without the help of the SDK. The SDK would remember under the resource's name
+     * that the deletion was processed, and would ignore the timers of a new resource with that name for ever (version
+     * 5.3.2, {@code RecreatedIT}).
      */
     public void removeFinalizer(NodeMaintenance resource) throws KubernetesException {
         try {
@@ -106,13 +110,15 @@ public final class PassRunner {
             List<String> others = fresh.getMetadata().getFinalizers().stream()
                     .filter(f -> !f.equals(Children.FINALIZER))
                     .toList();
-            // the version makes it fail, and be tried again, when somebody has changed the list since
+            // The resourceVersion makes the patch fail if somebody has changed the finalizers since the read. A later
+            // pass then tries again.
             String patch = Serialization.asJson(Map.of(
                     "metadata",
                     Map.of("resourceVersion", fresh.getMetadata().getResourceVersion(), "finalizers", others)));
             client.resource(fresh).patch(PatchContext.of(PatchType.JSON_MERGE), patch);
         } catch (KubernetesClientException e) {
-            // every operator pod removes the finalizer, and the resource is gone after the first
+            // A missing resource is no error. Every operator pod removes the finalizer, and the resource is gone after
+            // the first removal.
             if (e.getCode() != HttpURLConnection.HTTP_NOT_FOUND) {
                 throw ApiCalls.failure("patch", "nodemaintenances", e);
             }
@@ -136,7 +142,7 @@ public final class PassRunner {
         }
     }
 
-    /** A conflict is normal beside a second operator pod or a user. */
+    /** A conflict is no error, because a second operator pod or a user may write the same resource. */
     private static boolean isConflict(Exception cause) {
         return cause instanceof KubernetesException e && e.conflict();
     }

@@ -9,8 +9,9 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Tracks which servers of one move have to save, so that each does so once. A target saves after its last transfer. The sources follow at
- * the end: a Redis that restarts with keys of slots that it has given away marks these slots as importing. For several threads.
+ * Tracks which servers have to save their data to disk during one slot migration, so that each server saves only once.
+ * A target saves after its last transfer. The sources save at the end, because a Redis server that restarts with keys
+ * of slots that it has given away marks these slots as importing. This class is thread-safe.
  */
 final class ArrivedKeys {
     private final List<Transfer> pending;
@@ -30,9 +31,10 @@ final class ArrivedKeys {
     }
 
     /**
-     * Returns the servers that are to save now, in that order, and forgets them.
+     * Returns the servers that have to save now, in the order in which they save. A later call does not return them
+     * again.
      *
-     * @param stopped the remaining transfers will not run
+     * @param stopped whether the remaining transfers have been cancelled
      */
     synchronized List<NodeId> takeDue(boolean stopped) {
         List<NodeId> due = unsaved.stream()

@@ -12,7 +12,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Follows the failover that this process has requested in a cluster, and all recent elections there. */
+/**
+ * Tracks the failover that this process has requested in a cluster until it has happened. It also tracks all recent
+ * elections in that cluster.
+ */
 public final class PendingFailovers {
     private final ForeignFailovers foreign;
     private final Consumer<Boolean> results;
@@ -20,10 +23,15 @@ public final class PendingFailovers {
     private Optional<Failover> pending = Optional.empty();
     private ElectionPause elections = ElectionPause.NONE;
 
-    /** What a node owned when all servers last agreed. */
+    /** The role and slots that a node had when all servers last agreed, with the time of that observation. */
     private record Sighting(Ownership.Seat seat, Instant at) {}
 
-    /** @param results receives true when a replica is seen promoted, and false when another failover has to be requested */
+    /**
+     * Creates the tracker for one cluster.
+     *
+     * @param results receives true when a replica is seen to be promoted, and false when a failover has to be requested
+     *     again
+     */
     public PendingFailovers(ForeignFailovers foreign, Consumer<Boolean> results) {
         this.foreign = foreign;
         this.results = results;
@@ -46,11 +54,15 @@ public final class PendingFailovers {
         pending = pending.map(failover -> failover.deniedBecause(why));
     }
 
-    /** Records a failover to or from this node that, by its stored progress, an earlier process was about to request. */
+    /**
+     * Records a failover to or from this node that an earlier operator process may have requested, as its stored
+     * progress shows.
+     */
     public synchronized void inherit(
             String maintenance, NodeId node, boolean takesBack, ClusterView view, Instant now) {
         foreign.inherited(node, now);
-        // one that has happened must not hide that of another maintenance
+        // Do not record a failover that has already happened. Only one failover can be pending, so it would hide the
+        // failover of another maintenance.
         pending = pending.or(() -> Optional.of(
                         new Failover(maintenance, Optional.empty(), node, takesBack, now, 0, Optional.empty()))
                 .filter(failover -> !view.agreed() || !hasHappened(failover, view)));
@@ -61,7 +73,7 @@ public final class PendingFailovers {
         if (!view.agreed()) {
             return;
         }
-        // an older sighting would not show when the election was
+        // Forget old observations. A comparison with them would show that an election happened, but not when.
         sightings.values().removeIf(s -> s.at().plus(ForeignFailovers.FRESH).isBefore(now));
         Map<NodeId, Ownership.Seat> before = new HashMap<>();
         sightings.forEach((id, sighting) -> before.put(id, sighting.seat()));
