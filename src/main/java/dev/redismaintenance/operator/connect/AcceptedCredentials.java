@@ -9,19 +9,26 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
- * Remembers the login or the certificates that each pod has last accepted, in memory only. A server keeps those with which it was
- * started, so this may be the only way in after its Secret has changed.
+ * Remembers the login or the certificates that the server of each pod has last accepted, in memory only. A server keeps
+ * the credentials with which it was started. After their Secret has changed, the remembered credentials may therefore
+ * be the only way to connect.
  */
 final class AcceptedCredentials<T> {
-    /** A server logs each refused login, so a changed password is offered only at one of so many questions. */
+    /**
+     * A server logs each refused login. The new value of a changed Secret is therefore tried first on only one of this
+     * many queries.
+     */
     static final int RETRY_EVERY = 10;
-    /** The password of a deleted pod is not kept for long. That of a protected pod is used every few minutes. */
+    /**
+     * Credentials are forgotten after this time without use, so the password of a deleted pod is not kept for long. The
+     * password of a protected pod stays, because the operator uses it every few minutes.
+     */
     static final Duration UNUSED = Duration.ofHours(1);
 
     private final Map<String, Accepted<T>> byUid = new HashMap<>();
     private final LongSupplier nanoTime;
 
-    /** @param outdatedUses how often the login was wanted although its Secret has changed */
+    /** @param outdatedUses how often these credentials were needed while their Secret already had another value */
     private record Accepted<T>(T value, long usedAt, int outdatedUses) {}
 
     AcceptedCredentials(LongSupplier nanoTime) {
@@ -32,7 +39,7 @@ final class AcceptedCredentials<T> {
         return Optional.ofNullable(byUid.get(pod.uid())).map(Accepted::value);
     }
 
-    /** Returns whether the changed password should be offered before the remembered one. */
+    /** Counts a use of outdated credentials, and returns whether the Secret's new value is to be tried first. */
     synchronized boolean isRetryDue(PodFacts pod) {
         Accepted<T> counted = byUid.computeIfPresent(
                 pod.uid(), (uid, last) -> new Accepted<>(last.value(), last.usedAt(), last.outdatedUses() + 1));

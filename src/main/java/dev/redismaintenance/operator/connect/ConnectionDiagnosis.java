@@ -9,7 +9,10 @@ import dev.redismaintenance.server.ServerException;
 import dev.redismaintenance.server.ServerException.Kind;
 import java.util.Optional;
 
-/** Explains why a pod's server cannot be read, and what to do. The pod's status takes priority over guesses about ports and passwords. */
+/**
+ * Explains why the operator cannot read the server of a pod, and what the user can do. If the pod's status shows a
+ * cause, that cause takes priority over guesses about ports and passwords.
+ */
 public final class ConnectionDiagnosis {
     private static final String DEFAULT_KEY = new AuthSpec().getPasswordKey();
 

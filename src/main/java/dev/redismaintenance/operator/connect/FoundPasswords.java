@@ -19,15 +19,16 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 
 /**
- * Logs in with the password that a server's own container takes from a Secret, unless the connection settings have one. It serves one
- * observation.
+ * Logs in to each server with the password that its container takes from a Secret, unless the connection settings have
+ * a password. An instance is used for one observation only.
  *
  * <ul>
- * <li>A pod receives only keys that its own spec refers to, or the template of its StatefulSet. So it learns nothing that the kubelet would
- * not give it or its successor.</li>
- * <li>A server is first asked without a password. So one that needs none costs no Secret, and a program that is no server gets none.</li>
- * <li>The login that a pod has accepted is tried first from then on, because servers count and log refused commands and logins. It is
- * still used after its Secret has changed or is gone.</li>
+ * <li>A pod is sent only the passwords that its own spec or the template of its StatefulSet refers to. The pod
+ *     therefore learns no password that the kubelet would not give to the pod or its replacement.</li>
+ * <li>Each server is first queried without a password. No Secret is read for a server that needs no password, and a
+ *     program that is no Redis server never receives a password.</li>
+ * <li>Once a server has accepted a login, that login is tried first, because servers count and log refused commands and
+ *     logins. The login is still used after its Secret has changed or was deleted.</li>
  * </ul>
  */
 public final class FoundPasswords {
@@ -62,12 +63,18 @@ public final class FoundPasswords {
         return new RecipientPod(kubernetes, namespace, pod, nanoTime, began);
     }
 
-    /** Throws if the API server has failed to deliver a Secret. The servers' answers are then no basis for a decision. */
+    /**
+     * Throws if the API server has failed to deliver a Secret. A server may then have refused the operator only for
+     * that reason, so no decision may rest on the servers' answers.
+     */
     public void requireSecretsRead() throws KubernetesException {
         secrets.requireRead();
     }
 
-    /** Returns whether the failure is that of a pod's own password. Its message then has the whole diagnosis. */
+    /**
+     * Returns whether the login has failed with the passwords that were found in the pod's spec. The message of such an
+     * exception already contains the whole diagnosis.
+     */
     public static boolean explains(ServerException e) {
         return e.getCause() instanceof OwnPasswordFailed;
     }
@@ -76,11 +83,11 @@ public final class FoundPasswords {
         private static final long serialVersionUID = 1L;
     }
 
-    private record Place(String pod, Endpoint server) {}
+    private record PodEndpoint(String pod, Endpoint server) {}
 
     private final class OwnLogins implements Logins {
         private final ConnectionChoice choice;
-        private final Map<Place, Endpoint> used = new ConcurrentHashMap<>();
+        private final Map<PodEndpoint, Endpoint> used = new ConcurrentHashMap<>();
 
         OwnLogins(ConnectionChoice choice) {
             this.choice = choice;
@@ -97,26 +104,29 @@ public final class FoundPasswords {
 
         @Override
         public Endpoint used(PodFacts pod, Endpoint server) {
-            return used.getOrDefault(new Place(pod.name(), server), server);
+            return used.getOrDefault(new PodEndpoint(pod.name(), server), server);
         }
     }
 
-    /** The logins at one server. */
+    /** The attempts to log in to one server for one query. */
     private final class Attempts {
         private final PodFacts pod;
         private final Endpoint server;
         private final Logins.Question question;
-        private final Map<Place, Endpoint> used;
+        private final Map<PodEndpoint, Endpoint> used;
         private final List<Login> refused = new ArrayList<>();
 
-        Attempts(PodFacts pod, Endpoint server, Logins.Question question, Map<Place, Endpoint> used) {
+        Attempts(PodFacts pod, Endpoint server, Logins.Question question, Map<PodEndpoint, Endpoint> used) {
             this.pod = pod;
             this.server = server;
             this.question = question;
             this.used = used;
         }
 
-        /** Only an earlier value of the same key replaces a configured password. */
+        /**
+         * Queries the server with the configured password. The only other password that is tried is an earlier value of
+         * the same Secret key, which this server has accepted before.
+         */
         NodeReport withConfigured() throws ServerException {
             ConnectionSettings settings = server.settings();
             Login present = new Login(
@@ -154,7 +164,7 @@ public final class FoundPasswords {
             try {
                 anonymous = question.ask(server);
             } catch (ServerException e) {
-                if (e.kind() != Kind.AuthenticationFailed && !(e.kind() == Kind.NotPermitted && showsCertificate())) {
+                if (e.kind() != Kind.AuthenticationFailed && !(e.kind() == Kind.NotPermitted && presentsClientCertificate())) {
                     throw e;
                 }
                 return withEach(logins)
@@ -164,7 +174,7 @@ public final class FoundPasswords {
                                         new ServerException(Kind.AuthenticationFailed, text, new OwnPasswordFailed()))
                                 .orElse(e));
             }
-            return showsCertificate() && logsInByCertificate(anonymous)
+            return presentsClientCertificate() && logsInByCertificate(anonymous)
                     ? withEach(logins).orElse(anonymous)
                     : anonymous;
         }
@@ -174,14 +184,18 @@ public final class FoundPasswords {
             return report.isPresent() ? report : logins.tryEach(secrets.ofTemplate(pod), login -> logIn(login, false));
         }
 
-        private boolean showsCertificate() {
+        private boolean presentsClientCertificate() {
             return server.settings()
                     .tls()
                     .flatMap(ConnectionSettings.Tls::certPem)
                     .isPresent();
         }
 
-        /** Such a server demands no password, although the user of its own certificate is meant for replication at most. */
+        /**
+         * Returns whether the server logs clients in as the user that their certificate names. The server then demands
+         * no password. The operator still tries the passwords, because it presents the server's own certificate, whose
+         * user is meant for replication at most.
+         */
         private static boolean logsInByCertificate(NodeReport report) {
             return report.setting(Setting.TLS_CERTIFICATE_USER)
                     .filter(field -> !field.equals("off"))
@@ -210,8 +224,9 @@ public final class FoundPasswords {
                     Optional.of((outdated ? "an earlier value of " : "") + login.source()),
                     Optional.of(recipient(pod)));
             Endpoint endpoint = new Endpoint(server.host(), server.port(), settings);
-            Place place = new Place(pod.name(), server);
-            // the login also stands if the server fails for another cause, for example while it loads its data
+            PodEndpoint place = new PodEndpoint(pod.name(), server);
+            // The login is recorded before the query. It stays in use if the server fails for a reason other than
+            // authentication, for example while the server loads its data.
             used.put(place, endpoint);
             try {
                 NodeReport report = question.ask(endpoint);

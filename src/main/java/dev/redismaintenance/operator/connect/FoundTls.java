@@ -20,17 +20,21 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Connects with the certificates that a server's own container mounts from Secrets, unless the connection settings have TLS. It serves one
- * observation, and leaves the login to another {@link Logins}.
+ * Connects to each server with the certificates that its container mounts from Secrets, unless the connection settings
+ * configure TLS. An instance is used for one observation only, and delegates the login to another {@link Logins}.
  *
  * <ul>
- * <li>A pod is shown only the certificate that it mounts itself, and its own certificate is always verified.</li>
- * <li>A server keeps the files with which it was started. So those that last worked for a pod are still used after their Secret has
- *     changed, also if they are configured.</li>
+ * <li>The operator presents to a pod only the certificate that this pod mounts. The operator always verifies the
+ *     server's certificate.</li>
+ * <li>A server keeps the TLS files with which it was started. The files that last worked for a pod are therefore still
+ *     used after their Secret has changed. This also applies to the files that the connection settings name.</li>
  * </ul>
  */
 final class FoundTls implements Logins {
-    /** cert-manager puts the authority beside the certificate, where OT-CONTAINER-KIT names it only on request. */
+    /**
+     * cert-manager stores the CA certificate under this key, in the Secret of the server's certificate. The operator of
+     * OT-CONTAINER-KIT names that key in the pod only if its user asks for it.
+     */
     private static final String USUAL_AUTHORITY = "ca.crt";
 
     private final Logins logins;
@@ -70,14 +74,14 @@ final class FoundTls implements Logins {
             try {
                 return askWith(tls, pod, server, question);
             } catch (ServerException e) {
-                if (!isOfTls(e)) {
+                if (!isTlsFailure(e)) {
                     throw e;
                 }
                 failure = present.indexOf(tls) == 0 ? Optional.of(e) : failure;
             }
         }
         ServerException first = failure.orElseThrow();
-        throw found ? new ServerException(first.kind(), first.getMessage() + origin(pod, first), first) : first;
+        throw found ? new ServerException(first.kind(), first.getMessage() + adviceOnFiles(pod, first), first) : first;
     }
 
     @Override
@@ -95,11 +99,14 @@ final class FoundTls implements Logins {
         return report;
     }
 
-    private static boolean isOfTls(ServerException e) {
+    private static boolean isTlsFailure(ServerException e) {
         return e.kind() == Kind.TlsMismatch || e.kind() == Kind.SettingsInvalid;
     }
 
-    /** An update that switches TLS on reaches one pod after the other, so each pod's own spec counts. */
+    /**
+     * Returns whether to connect with the TLS files that the pod mounts. The spec of each pod decides, because an
+     * update that switches TLS on changes one pod after the other.
+     */
     private boolean usesOwnFiles(PodFacts pod, Endpoint server) {
         Listening own = pod.reach().listening();
         boolean listens =
@@ -109,7 +116,10 @@ final class FoundTls implements Logins {
                 && (listens || server.settings().tls().isPresent());
     }
 
-    /** A server logs each failed handshake, so changed files are offered first only now and then. */
+    /**
+     * Returns the TLS files in the order in which they are tried. A server logs each failed handshake. The files that
+     * last worked therefore come first, and the files of a changed Secret come first only now and then.
+     */
     private List<Tls> inOrder(PodFacts pod, List<Tls> present) {
         Optional<Tls> last = accepted.of(pod)
                 .filter(tls -> present.stream().allMatch(one -> one.serverName().equals(tls.serverName())));
@@ -120,7 +130,11 @@ final class FoundTls implements Logins {
         return ordered.distinct().toList();
     }
 
-    /** The attempt without a client certificate is for a key that is encrypted, or whose certificate is only for servers. */
+    /**
+     * Returns the TLS settings to try, first with the pod's certificate as the client certificate and then without a
+     * client certificate. The second attempt is needed if the private key is encrypted, or if the certificate is valid
+     * only for servers.
+     */
     private List<Tls> ownFiles(PodFacts pod) throws InvalidConnection {
         TlsFiles files = files(pod);
         Stream<PasswordSource> beside = keys(files.certificate()).stream()
@@ -162,8 +176,11 @@ final class FoundTls implements Logins {
         return pod.reach().container().tls();
     }
 
-    /** Returns which files were used, or what the server has that the operator lacks. */
-    private String origin(PodFacts pod, ServerException failure) {
+    /**
+     * Returns sentences for the error message. They name the Secrets that the operator has used, or the file of the
+     * server that the operator cannot read.
+     */
+    private String adviceOnFiles(PodFacts pod, ServerException failure) {
         TlsFiles files = files(pod);
         String configure = ". To use a SECRET with ca.crt, tls.crt and an unencrypted tls.key, "
                 + choice.toSet("tls", "{caSecretName: SECRET, certSecretName: SECRET}");

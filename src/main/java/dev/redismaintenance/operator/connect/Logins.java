@@ -5,17 +5,21 @@ import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.server.Endpoint;
 import dev.redismaintenance.server.ServerException;
 
-/** Decides with which login the servers of one observation are asked. */
+/** Chooses the credentials with which each server is queried during one observation. */
 public interface Logins {
     /** Uses the login of the connection settings, or none. */
     Logins CONFIGURED = (pod, server, question) -> question.ask(server);
 
-    /** A question to a server. */
+    /** A query to a server. It may be repeated with other credentials. */
     interface Question {
         NodeReport ask(Endpoint server) throws ServerException;
     }
 
-    /** @param server an address of the pod, with the connection settings */
+    /**
+     * Runs the query with the credentials that this strategy chooses for the pod.
+     *
+     * @param server an address of the pod, together with the connection settings
+     */
     NodeReport ask(PodFacts pod, Endpoint server, Question question) throws ServerException;
 
     /** Returns the endpoint with the login that {@link #ask} has settled on. */

@@ -4,7 +4,10 @@ import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.server.ConnectionSettings;
 import java.util.function.LongSupplier;
 
-/** Gives each observation its {@link FoundPasswords}. They share only which login and certificates each pod has accepted. */
+/**
+ * Creates a {@link FoundPasswords} for each observation. The observations share only the memory of which login and
+ * which certificates each pod has accepted.
+ */
 public final class PasswordFinder {
     private final Kubernetes kubernetes;
     private final LongSupplier nanoTime;
@@ -22,7 +25,7 @@ public final class PasswordFinder {
         return new FoundPasswords(kubernetes, namespace, accepted, acceptedTls, nanoTime);
     }
 
-    /** Forgets the passwords and keys that were not used for long. */
+    /** Forgets the passwords and TLS keys that have not been used for {@link AcceptedCredentials#UNUSED}. */
     public void expire() {
         accepted.expire();
         acceptedTls.expire();

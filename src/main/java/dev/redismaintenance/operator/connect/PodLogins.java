@@ -15,9 +15,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Reads the logins that the spec of a pod refers to, and explains why none has worked. It serves one server in one observation. */
+/**
+ * Reads the logins from the Secrets that the spec of a pod refers to, and explains why no login has worked. An instance
+ * is used for one server in one observation.
+ */
 final class PodLogins {
-    /** Each wrong password is an entry in the server's ACL log. */
+    /** The number of passwords to try is limited, because each wrong password adds an entry to the server's ACL log. */
     private static final int MOST_PASSWORDS = 3;
 
     private final SecretValues secrets;
@@ -29,13 +32,13 @@ final class PodLogins {
         this.pod = pod;
     }
 
-    /** A login at the server. */
+    /** One attempt to log in to the server. */
     interface Attempt {
-        /** Returns empty if the server refuses it. */
+        /** Returns the server's report, or empty if the server refuses the login. */
         Optional<NodeReport> with(Login login) throws ServerException;
     }
 
-    /** Tries the sources in order. A Secret is read only when its turn comes. */
+    /** Tries the password sources in order until the server accepts a login. A Secret is read only when it is tried. */
     Optional<NodeReport> tryEach(List<PasswordSource> sources, Attempt attempt) throws ServerException {
         Set<String> passwords = new HashSet<>();
         for (PasswordSource source : sources) {
@@ -51,7 +54,10 @@ final class PodLogins {
         return Optional.empty();
     }
 
-    /** The default user comes first, because it usually has all permissions. */
+    /**
+     * Returns the logins to try with this password. The default user comes first, because that user usually has all
+     * permissions.
+     */
     List<Login> read(PasswordSource source) {
         Optional<String> password = value(source);
         if (password.isEmpty()) {
@@ -88,7 +94,10 @@ final class PodLogins {
         return pod.reach().passwords().contains(source);
     }
 
-    /** Returns empty if the Secrets have no password, and nothing is wrong with them. */
+    /**
+     * Returns a message that explains why no login has worked. Returns empty if no password was found to try and no
+     * Secret was unusable.
+     */
     Optional<String> diagnosis(Endpoint server, List<Login> refused) {
         List<String> tried = refused.stream()
                 .flatMap(login -> login.key().stream())

@@ -15,50 +15,57 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Reaches each server with the settings of its own pod, because an update changes port, TLS and annotation one pod at a time. It serves one
- * search. A pod without an annotation borrows that of the cluster. Only if it turns that down is its own StatefulSet read, which costs a
- * request.
+ * Chooses the connection settings for each pod separately, because an update changes the port, TLS and the connection
+ * annotation one pod at a time. An instance is used for one search of a cluster.
+ *
+ * <p>A pod without its own connection annotation is first tried with the settings of the cluster. The pod's own
+ * StatefulSet is read only if the server rejects those settings, because that read costs a call to the API server.
  */
 public final class PodRoutes implements Routes {
     private final Kubernetes kubernetes;
     private final String namespace;
     private final FoundPasswords passwords;
     private final Route cluster;
-    private final Optional<PodFacts> lender;
+    private final Optional<PodFacts> settingsSource;
     private final Map<List<Object>, Route> own = new HashMap<>();
     private final Map<List<Object>, Route> completed = new HashMap<>();
     private final List<KubernetesException> failures = new ArrayList<>();
 
     /**
-     * @param cluster the route of the first pod
-     * @param speakers the pods whose annotations were read for it; none if the request has the settings
+     * @param cluster the route of the pod at which the search began
+     * @param settingsSources the pods whose annotations were read to build that route, or an empty list if the settings
+     *     come from the NodeMaintenance
      */
     public PodRoutes(
-            Kubernetes kubernetes, String namespace, FoundPasswords passwords, Route cluster, List<PodFacts> speakers) {
+            Kubernetes kubernetes, String namespace, FoundPasswords passwords, Route cluster, List<PodFacts> settingsSources) {
         this.kubernetes = kubernetes;
         this.namespace = namespace;
         this.passwords = passwords;
         this.cluster = cluster;
-        this.lender = Stream.concat(
-                        speakers.stream().filter(pod -> pod.connection().isPresent()), speakers.stream())
+        this.settingsSource = Stream.concat(
+                        settingsSources.stream().filter(pod -> pod.connection().isPresent()), settingsSources.stream())
                 .findFirst();
     }
 
     @Override
     public synchronized Route of(PodFacts pod) {
         boolean differs = pod.connection().isPresent()
-                && lender.filter(other -> !other.connection().equals(pod.connection()))
+                && settingsSource.filter(other -> !other.connection().equals(pod.connection()))
                         .isPresent();
-        return complete(differs ? alone(pod) : cluster, pod);
+        return complete(differs ? ownRoute(pod) : cluster, pod);
     }
 
-    /** The first pod's port and TLS come last, for a pod that has them in a file. A pod whose spec says TLS never gets plain text. */
+    /**
+     * Returns the pod's own settings first, and then the port and TLS of the pod at which the search began. The latter
+     * help if a pod sets its port and TLS in a configuration file, which the operator cannot see. A pod whose spec
+     * enables TLS is never tried in plain text.
+     */
     @Override
     public synchronized List<Route> alternatives(PodFacts pod) {
         Route first = of(pod);
         Stream<Route> unborrowed =
-                Stream.of(pod).filter(this::mayNeedOtherSettings).map(p -> complete(alone(p), p));
-        // at its worker's address, another port is that of another pod
+                Stream.of(pod).filter(this::mayNeedOtherSettings).map(p -> complete(ownRoute(p), p));
+        // A pod with hostNetwork has the address of its worker, where another port belongs to another pod.
         boolean ownPortOnly = pod.reach().ofMachine() && !first.chosen().guessed();
         return Stream.concat(unborrowed, Stream.of(cluster).filter(route -> !ownPortOnly))
                 .filter(route -> route.chosen().port() != first.chosen().port()
@@ -68,7 +75,10 @@ public final class PodRoutes implements Routes {
                 .toList();
     }
 
-    /** Throws if the API server has failed to deliver settings. The servers' answers are then no basis for a decision. */
+    /**
+     * Throws if the API server has failed to deliver connection settings. A server may then be unreadable only for that
+     * reason, so no decision may rest on the servers' answers.
+     */
     public synchronized void requireRead() throws KubernetesException {
         for (KubernetesException failure : failures) {
             failure.unlessForbidden();
@@ -78,14 +88,14 @@ public final class PodRoutes implements Routes {
     private boolean mayNeedOtherSettings(PodFacts pod) {
         return pod.ready()
                 && pod.connection().isEmpty()
-                && lender.filter(other ->
+                && settingsSource.filter(other ->
                                 !other.reach().controller().equals(pod.reach().controller())
                                         || (other.connection().isPresent()
                                                 && !other.revision().equals(pod.revision())))
                         .isPresent();
     }
 
-    private Route alone(PodFacts pod) {
+    private Route ownRoute(PodFacts pod) {
         return own.computeIfAbsent(List.of(pod.connection(), pod.reach().controller()), key -> read(pod));
     }
 
@@ -121,7 +131,7 @@ public final class PodRoutes implements Routes {
         });
     }
 
-    /** Asks no server, because the settings cannot be used. */
+    /** Fails every query without contacting the server, because the connection settings cannot be used. */
     private record Unusable(Exception cause) implements Logins {
         @Override
         public NodeReport ask(PodFacts pod, Endpoint server, Question question) throws ServerException {

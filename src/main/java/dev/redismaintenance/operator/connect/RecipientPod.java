@@ -9,9 +9,14 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
-/** Checks in the pod cache that a pod still has its address. Two are equal if their pod is, so that equal endpoints share their probes. */
+/**
+ * Checks that a pod still has its IP address before the operator sends credentials to that address. Two instances for
+ * the same pod are equal, so that their endpoints are equal too and the server is queried only once.
+ */
 final class RecipientPod implements PasswordRecipient {
-    /** A confirmation is kept this long, because one observation opens several connections to each server. */
+    /**
+     * A successful check stays valid for this long, because one observation opens several connections to each server.
+     */
     static final Duration CONFIRMED = Duration.ofSeconds(1);
 
     private final Kubernetes kubernetes;
@@ -52,7 +57,7 @@ final class RecipientPod implements PasswordRecipient {
 
     private boolean runsAt(String host) throws KubernetesException {
         Predicate<PodFacts> same = p -> p.uid().equals(pod.uid()) && p.running() && p.at(host);
-        // the cache may lag behind the observation, so only the API server's "no" counts
+        // The cache may be older than the observation, so the API server has to confirm that the pod is gone.
         return kubernetes.pods(namespace).stream().anyMatch(same)
                 || kubernetes.pod(namespace, pod.name()).filter(same).isPresent();
     }

@@ -3,13 +3,13 @@ package dev.redismaintenance.operator.connect;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import java.util.List;
 
-/** Says how each pod of a cluster is reached. Any thread may use it. */
+/** Tells how to connect to each pod of a cluster. Implementations are thread-safe. */
 public interface Routes {
 
     /** Returns the route that the pod's own spec and annotation give. */
     Route of(PodFacts pod);
 
-    /** Returns the routes to try if the pod turns the first one down. */
+    /** Returns the further routes to try if the pod's server rejects the route from {@link #of}. */
     default List<Route> alternatives(PodFacts pod) {
         return List.of();
     }

@@ -24,7 +24,10 @@ final class SecretValues {
         this.namespace = namespace;
     }
 
-    /** Returns empty for a key that the pod does not name and the Secret does not have. */
+    /**
+     * Returns the value of a Secret key. A missing key is an error if the pod names the key. If the pod takes the whole
+     * Secret and the key was only guessed, the result is empty.
+     */
     synchronized Optional<String> value(PasswordSource source) throws InvalidConnection {
         Optional<Map<String, String>> secret = secret(source.secret());
         if (!source.certain()
@@ -36,7 +39,10 @@ final class SecretValues {
         return Optional.of(Connections.value(keys, source.secret(), source.key(), "add the key again"));
     }
 
-    /** Returns the values of a key of a directory of authorities, which may stand for several. */
+    /**
+     * Returns the CA certificates that a source provides for {@code tls-ca-cert-dir}. The source is either one key, or
+     * stands for all keys of the Secret that have OpenSSL's hashed file names.
+     */
     synchronized List<String> authorities(PasswordSource source) throws InvalidConnection {
         if (!source.key().equals(TlsFiles.HASHED_KEYS)) {
             return value(source).stream().toList();
@@ -48,7 +54,11 @@ final class SecretValues {
                 .toList();
     }
 
-    /** Returns the sources that only the present template of the pod's StatefulSet has. A pod cannot claim a set whose name it lacks. */
+    /**
+     * Returns the password sources that the current template of the pod's StatefulSet has and the pod itself lacks. The
+     * pod's name must be the StatefulSet's name with an ordinal. Otherwise any pod could obtain these passwords by
+     * naming the StatefulSet as its owner.
+     */
     synchronized List<PasswordSource> ofTemplate(PodFacts pod) {
         return pod
                 .reach()
@@ -66,7 +76,7 @@ final class SecretValues {
         try {
             return kubernetes.passwordsOf(namespace, statefulSet);
         } catch (KubernetesException e) {
-            // no Secret has a slash in its name
+            // This key cannot collide with the name of a Secret, because no such name contains a slash.
             failures.put("statefulsets/" + statefulSet, e);
             return List.of();
         }
@@ -91,7 +101,10 @@ final class SecretValues {
                         : "it cannot be read: " + failure.getMessage());
     }
 
-    /** A missing permission is not thrown, because it concerns only the pods that refer to that Secret. */
+    /**
+     * Throws if a read from the API server has failed. A missing permission does not throw, because it affects only the
+     * pods that refer to the forbidden Secret.
+     */
     synchronized void requireRead() throws KubernetesException {
         for (KubernetesException failure : failures.values()) {
             failure.unlessForbidden();

@@ -6,24 +6,35 @@ import dev.redismaintenance.kubernetes.pod.PodReader;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Trouble;
 
-/** Explains a pod on a worker whose server cannot be read and that no known cluster lists, such as a queue with its own password. */
+/**
+ * Builds the messages about a pod whose server cannot be read and that no known cluster lists as a member. An example
+ * is a separate Redis on the same worker that serves as a queue and has its own password.
+ */
 public final class UnlistedPod {
     private UnlistedPod() {}
 
-    /** The annotation {@code ignore} has no effect on a pod that has opted in to the automatic maintenance. */
-    private static String leaveOut(boolean optedIn) {
+    /**
+     * Returns advice on how to exclude the pod. A pod that has opted in to automatic maintenance gets other advice,
+     * because the annotation {@code ignore} has no effect on such a pod.
+     */
+    private static String adviceToExclude(boolean optedIn) {
         return optedIn
                 ? "If it is not a cluster node, remove the annotation " + AutomaticOptIn.ANNOTATION
                         + " from the pod and its StatefulSet"
                 : "If it is not a cluster node, give the pod the annotation " + PodReader.IGNORE + ": \"true\"";
     }
 
-    /** No cluster of the namespace can be read, so the connection settings are the likely cause. */
+    /**
+     * Explains the pod when no cluster of the namespace can be read. The connection settings are then the likely cause.
+     */
     public static Trouble alone(Trouble cause, boolean optedIn) {
-        return new Trouble(cause.reason(), cause.message() + ". No known cluster lists this pod. " + leaveOut(optedIn));
+        return new Trouble(cause.reason(), cause.message() + ". No known cluster lists this pod. " + adviceToExclude(optedIn));
     }
 
-    /** The usual advice for a password would replace the login of the cluster that can be read. */
+    /**
+     * Explains the pod when a cluster of the namespace can be read. The usual advice for a wrong password is left out,
+     * because following that advice would replace the working login of the readable cluster.
+     */
     public static Trouble besideCluster(Trouble cause, boolean optedIn) {
         if (cause.reason() != Reason.AuthenticationFailed) {
             return alone(cause, optedIn);
@@ -31,13 +42,16 @@ public final class UnlistedPod {
         return new Trouble(
                 cause.reason(),
                 "no known cluster lists this pod, and its server requires a password that the operator does not have. "
-                        + leaveOut(optedIn)
+                        + adviceToExclude(optedIn)
                         + ". If it belongs to another cluster, name the Secret of each cluster in the annotation "
                         + PodReader.CONNECTION
                         + " of its pods or StatefulSet, because spec.connection applies to all pods");
     }
 
-    /** The annotations contradict each other. The pod may own slots, so the request for protection wins. */
+    /**
+     * Explains a pod that has both the annotation {@code ignore} and the opt-in to automatic maintenance. The opt-in
+     * wins, because the pod may own slots.
+     */
     public static Trouble optedIn(Trouble cause) {
         return new Trouble(
                 cause.reason(),
@@ -46,7 +60,10 @@ public final class UnlistedPod {
                         + ". Remove one of the two annotations");
     }
 
-    /** A server that is down cannot tell whether its volume has data, but its owner can. */
+    /**
+     * Explains a pod whose server is down. The operator cannot find out whether the pod's volume holds data, so the
+     * message asks the user to decide.
+     */
     public static Trouble stopped(Trouble cause, String namespace, String pod) {
         return new Trouble(
                 cause.reason(),
