@@ -9,9 +9,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Measures how long the servers of a cluster have been absent without progress. A new process waits for them from the start. */
+/**
+ * Measures how long each server of a cluster has been absent without making progress. After a restart of the operator,
+ * the times begin again.
+ */
 public final class Absences {
-    /** After a longer time without an observation, a server may have returned and left again. */
+    /**
+     * The times are discarded if two observations are further apart than this, because a server may have returned and
+     * failed again in between.
+     */
     private static final Duration LONGEST_GAP = Duration.ofMinutes(1);
 
     private final Duration initial;
@@ -23,12 +29,15 @@ public final class Absences {
         this(Duration.ZERO);
     }
 
-    /** @param initial the time that a server counts as absent when it is first missed */
+    /** @param initial the time of absence with which a server starts when it is first found absent */
     public Absences(Duration initial) {
         this.initial = initial;
     }
 
-    /** Returns the times for which this primary has waited for its own copies. Only its maintenance knows what keeps them away. */
+    /**
+     * Returns separate timers for how long this primary has waited for the other copies of its shard. The timers are
+     * separate because only the primary's own maintenance knows what keeps those copies away.
+     */
     public synchronized Absences awaitedBy(NodeId primary, Instant now) {
         byPrimary.values().removeIf(times -> times.isOutdated(now));
         return byPrimary.computeIfAbsent(primary, id -> new Absences(initial));
@@ -39,12 +48,14 @@ public final class Absences {
     }
 
     /**
-     * Returns the time of each absent server.
+     * Records an observation, and returns how long each of the given servers has been absent.
      *
-     * @param excused those whose time does not count now, such as one that copies or loads its data
+     * @param servers the servers that are absent now
+     * @param excused the absent servers whose timers are paused, for example because they copy or load their data
      */
     public synchronized Map<NodeId, Duration> observe(Set<NodeId> servers, Set<NodeId> excused, Instant now) {
-        // the maintenance of a worker observes beside those of its pods, so its time may be behind
+        // The maintenance of a worker observes concurrently with the maintenances of its pods, so "now" may be earlier
+        // than the last observation.
         Instant latest = now.isAfter(observed) ? now : observed;
         Duration gap = Duration.between(observed, latest);
         Map<NodeId, Duration> before = isOutdated(now) ? Map.of() : absent;

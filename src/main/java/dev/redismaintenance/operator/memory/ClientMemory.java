@@ -7,7 +7,10 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** What a process remembers about the clients of one maintenance. A new process lists them again. */
+/**
+ * What the operator remembers about the Redis clients that one maintenance affects. After a restart, the operator lists
+ * the clients again.
+ */
 public final class ClientMemory {
     private final Map<String, Optional<ClientPod>> pods = new HashMap<>();
     private Optional<StaleClientSearch> search = Optional.empty();
@@ -21,7 +24,7 @@ public final class ClientMemory {
         search = other;
     }
 
-    /** Returns the pods of the named clients by their address, which the caller may change. */
+    /** Returns the cache of the client pods that messages name, by IP address. The caller may modify the map. */
     public Map<String, Optional<ClientPod>> pods() {
         return pods;
     }

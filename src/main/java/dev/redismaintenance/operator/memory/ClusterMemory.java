@@ -8,7 +8,10 @@ import dev.redismaintenance.plan.ClusterId;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/** What a process remembers about one cluster. The maintenance of a worker observes beside its pass, so each part is thread-safe. */
+/**
+ * What the operator remembers about one cluster. Each component is thread-safe, because the maintenance of a worker
+ * observes the cluster concurrently with the cluster's own pass.
+ */
 public record ClusterMemory(
         ClusterId id,
         PendingFailovers failovers,

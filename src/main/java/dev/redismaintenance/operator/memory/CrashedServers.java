@@ -11,23 +11,29 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The servers that stopped when they got a command. A server that cannot write its {@code nodes.conf} stops, and the same command would
- * stop it again after its restart.
+ * Remembers the servers that crashed when they received a command. A server exits if it cannot write its
+ * {@code nodes.conf}, and the same command would make the restarted server exit again.
  */
 public final class CrashedServers {
-    /** Somebody may have freed the disk after this time. A pod with a new address is forgotten at once. */
+    /**
+     * A crash is forgotten after this time, because somebody may have freed the disk. Crashes are stored by address, so
+     * a crash no longer applies once the pod has a new address.
+     */
     static final Duration REMEMBERED = Duration.ofHours(1);
 
     private final Map<Endpoint, HangUp> crashes = new HashMap<>();
 
-    /** @param runId that of the process which got the command */
+    /** @param runId the run ID of the server process that received the command */
     private record HangUp(Optional<String> runId, Instant at) {}
 
     public synchronized void add(Endpoint server, Optional<String> runId, Instant now) {
         crashes.put(server, new HangUp(runId, now));
     }
 
-    /** Returns the view with these servers marked. One that still has its run ID has only lost a connection. */
+    /**
+     * Returns the view with the crashed servers marked. A server that still has the same run ID is not marked, because
+     * it has only dropped a connection.
+     */
     public synchronized ClusterView markedIn(ClusterView seen, Map<NodeId, Endpoint> endpoints, Instant now) {
         crashes.values().removeIf(hangUp -> hangUp.at().plus(REMEMBERED).isBefore(now));
         ClusterView view = seen;

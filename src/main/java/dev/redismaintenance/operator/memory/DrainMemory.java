@@ -9,7 +9,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** What automatic drains remember about a namespace. Only their check changes it. */
+/**
+ * What the operator remembers about the automatic drains in one namespace. Only the periodic check for drains changes
+ * this memory.
+ */
 public final class DrainMemory {
     private final Map<DrainTarget, Instant> lastTurn = new HashMap<>();
     private final Map<DrainTarget, Integer> fruitlessTurns = new HashMap<>();
@@ -31,27 +34,33 @@ public final class DrainMemory {
         return lastTurn;
     }
 
-    /** Returns how many turns of each worker or pod have ended without an eviction. */
+    /** Returns, for each worker or pod, how many of its automatic maintenances have ended without an eviction. */
     public Map<DrainTarget, Integer> fruitlessTurns() {
         return fruitlessTurns;
     }
 
-    /** Returns since when the pods of each maintenance have left, by its UID. */
+    /** Returns when the pods of each maintenance left their worker, by the UID of the maintenance. */
     public Map<String, Instant> awaySince() {
         return awaySince;
     }
 
-    /** Returns the time of the last request for each running maintenance, by its UID. The annotations end with their pods. */
+    /**
+     * Returns when a pod of each running maintenance was last asked to stop, by the UID of the maintenance. The webhook
+     * notes these requests in annotations of the pods, but the annotations disappear with the pods.
+     */
     public Map<String, Instant> lastRequest() {
         return lastRequest;
     }
 
-    /** Returns since when no pod of each maintenance has made progress, by its UID. */
+    /** Returns since when no pod of each maintenance has made progress, by the UID of the maintenance. */
     public Map<String, Instant> quietSince() {
         return quietSince;
     }
 
-    /** Returns the workers that go down whether or not their pods have left. Reconciliations read this. */
+    /**
+     * Returns the workers that will shut down even if their pods have not been evicted. The threads of the
+     * reconciliations read this value.
+     */
     public Set<String> forced() {
         return forced;
     }
@@ -60,7 +69,7 @@ public final class DrainMemory {
         forced = Set.copyOf(workers);
     }
 
-    /** Returns what the last check has observed. The passes read this. */
+    /** Returns what the last check for drains has observed. The threads of the passes read this value. */
     public DrainActivity activity() {
         return activity;
     }
@@ -69,7 +78,7 @@ public final class DrainMemory {
         activity = observed;
     }
 
-    /** Notes that nothing is drained. */
+    /** Clears the state of running drains, because no drain is in progress. */
     public void rest() {
         keep(Set.of());
         heldSince.clear();
@@ -78,18 +87,18 @@ public final class DrainMemory {
         activity = DrainActivity.NONE;
     }
 
-    /** Forgets all maintenances but these. */
+    /** Forgets the times of all maintenances except the maintenances with these UIDs. */
     public void keep(Set<String> uids) {
         Stream.of(awaySince, quietSince, lastRequest)
                 .forEach(times -> times.keySet().retainAll(uids));
     }
 
-    /** Returns since when the webhook has held a pod of each Kubernetes Node. */
+    /** Returns since when the webhook has been holding a pod on each worker, by the name of the worker. */
     public Map<String, Instant> heldSince() {
         return heldSince;
     }
 
-    /** Returns what each pod that was asked to leave is waiting for. The webhook's threads read this. */
+    /** Returns what each held pod is waiting for, by pod name. The webhook's threads read this value. */
     public Map<String, String> causes() {
         return causes;
     }
@@ -98,7 +107,7 @@ public final class DrainMemory {
         causes = Map.copyOf(byPod);
     }
 
-    /** The webhook's threads read this. */
+    /** Returns which held pods will be released within seconds. The webhook's threads read this value. */
     public ExpectedReleases releases() {
         return releases;
     }
@@ -125,7 +134,10 @@ public final class DrainMemory {
         followedSets = statefulSets;
     }
 
-    /** Records who else holds the Lease, and returns whether that is a new holder. */
+    /**
+     * Records which other process holds the Lease, and returns whether that holder differs from the last recorded
+     * holder.
+     */
     public boolean waitsForNew(Optional<String> holder) {
         boolean isNew = holder.isPresent() && !holder.equals(awaitedHolder);
         awaitedHolder = holder;

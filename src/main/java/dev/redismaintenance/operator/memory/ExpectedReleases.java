@@ -7,15 +7,18 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Says of each pod that was asked to leave whether its release is seconds away. A client then repeats the eviction by itself.
+ * Tells whether the release of a held pod is expected within seconds. In that case, the webhook refuses the eviction in
+ * a way that makes the client library retry by itself.
  *
- * @param underWaySince by pod: since when its maintenance has waited for nothing slow, or empty while it does
+ * @param underWaySince by pod name, the time since which the pod's maintenance has waited for nothing slow. The value
+ *     is empty while the maintenance waits for something slow
  */
 public record ExpectedReleases(Map<String, Optional<Instant>> underWaySince) {
 
     /**
-     * client-go hides the refusals that it repeats, and some tools evict one pod after the other. Cluster API gives all pods of a worker
-     * ten seconds ({@code EvictPods} in its {@code drain.go}).
+     * A release counts as near for at most this long. client-go does not report the refusals that it retries, so a
+     * drain tool that evicts one pod after the other is blocked meanwhile. Cluster API allows ten seconds for all pods
+     * of a worker ({@code EvictPods} in its {@code drain.go}).
      */
     public static final Duration PATIENCE = Duration.ofSeconds(7);
 
@@ -23,7 +26,7 @@ public record ExpectedReleases(Map<String, Optional<Instant>> underWaySince) {
         underWaySince = Map.copyOf(underWaySince);
     }
 
-    /** @param underWay by pod: whether its maintenance waits for nothing slow */
+    /** @param underWay by pod name, true if the pod's maintenance waits for nothing slow */
     public ExpectedReleases next(Map<String, Boolean> underWay, Instant now) {
         Map<String, Optional<Instant>> next = new HashMap<>();
         underWay.forEach((pod, quick) -> next.put(
@@ -35,7 +38,10 @@ public record ExpectedReleases(Map<String, Optional<Instant>> underWaySince) {
         return new ExpectedReleases(next);
     }
 
-    /** The first request for a pod is answered before anything is known, and most pods are healthy. */
+    /**
+     * Returns whether the pod's release is expected within seconds. An unknown pod counts as near, because the webhook
+     * answers the first eviction before anything is observed, and most pods are healthy.
+     */
     public boolean isNear(String pod, Instant now) {
         return underWaySince
                 .getOrDefault(pod, Optional.of(now))

@@ -11,18 +11,22 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The deadline of an end with {@code skipShardsRestore}. Without progress, it goes on without the servers; otherwise the finalizer would
- * hang as long as a server does not answer. A new step is progress, and so are bytes that arrive.
+ * Tracks the deadline of a maintenance that ends with {@code skipShardsRestore}. If there is no progress until the
+ * deadline, the maintenance ends without waiting for the servers. Otherwise its finalizer would stay for as long as a
+ * server does not answer. A new step counts as progress, and so do further bytes of a slot migration.
  */
 public final class ForcedOpening {
-    /** One observation of silent servers can outlast the deadline, so this many have to show no progress. */
-    private static final int LOOKS = 3;
+    /**
+     * The deadline expires only after this many observations without progress, because a single observation of servers
+     * that do not answer can take longer than the whole deadline.
+     */
+    private static final int MIN_OBSERVATIONS = 3;
 
     /** The steps and the amounts of moved slots that have counted as progress. */
     private final Set<Object> seen = new HashSet<>();
 
     private Optional<Instant> lastProgress = Optional.empty();
-    private int looks;
+    private int observations;
     private boolean over;
 
     public boolean outOfPatience(NodeMaintenance resource, Situation situation, Duration patience, Instant now) {
@@ -34,23 +38,23 @@ public final class ForcedOpening {
         }
         lastProgress = lastProgress.or(() -> Optional.of(now));
         situation.slots().working().ifPresent(work -> progress(List.of(work.transfers(), work.moved()), now));
-        over |= looks >= LOOKS && !lastProgress.get().plus(patience).isAfter(now);
-        looks++;
+        over |= observations >= MIN_OBSERVATIONS && !lastProgress.get().plus(patience).isAfter(now);
+        observations++;
         return over;
     }
 
-    /** Restarts the deadline if it runs, and if this step or amount is new. */
+    /** Restarts a running deadline, unless this step or this amount of moved data has counted as progress before. */
     public void progress(Object sign, Instant now) {
         if (lastProgress.isPresent() && seen.add(sign)) {
             lastProgress = Optional.of(now);
-            looks = 0;
+            observations = 0;
         }
     }
 
     public void reset() {
         seen.clear();
         lastProgress = Optional.empty();
-        looks = 0;
+        observations = 0;
         over = false;
     }
 }

@@ -11,19 +11,26 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Counts the full copies that a primary begins while one of its replicas is out of sync. The primary's own counter is used, because a
- * replica answers little or nothing while it loads, and a whole copy can fall between two observations.
+ * Counts the full synchronizations that a primary starts while one of its replicas is out of sync, to detect a replica
+ * that copies again and again. The count comes from the primary's own counter. A replica answers little or nothing
+ * while it loads data, and a whole synchronization can happen between two observations.
  */
 public final class FullCopies {
-    /** One further copy can have a harmless cause, such as a restart of the replica. */
+    /**
+     * A primary is reported after this many synchronizations beyond one per replica. A single extra synchronization can
+     * have a harmless cause, such as a restart of the replica.
+     */
     private static final int REPETITIONS = 2;
 
     private Map<Run, Long> atFirstSight = Map.of();
 
-    /** The counter starts at zero when the server restarts. */
+    /** Identifies one process of a primary, because the server's counter starts at zero after a restart. */
     private record Run(NodeId primary, String runId) {}
 
-    /** Updates the counts, and returns the primaries that have begun clearly more copies than they have replicas. */
+    /**
+     * Updates the counts, and returns the primaries that have started clearly more full synchronizations than they have
+     * replicas.
+     */
     public Set<NodeId> repeated(ClusterView view) {
         Map<Run, Long> counted = new HashMap<>(atFirstSight);
         counted.keySet()

@@ -12,15 +12,20 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Remembers how many keys each server had, to notice a primary that restarts without them. The cluster itself does not notice: such a
- * primary keeps its slots if it is back before a failover, and its replicas copy it.
+ * Remembers how many keys each server had, to detect a primary that has restarted without its keys. The cluster does
+ * not detect this loss. A primary that is back before a failover keeps its slots, and its replicas then copy the empty
+ * data set.
  */
 public final class KeyCounts {
     private final Map<NodeId, Count> counts = new HashMap<>();
     private final Map<String, LostKeys> lostByPod = new TreeMap<>();
 
     private record Count(String runId, long keys, int slots) {
-        /** Clients may have written since the restart, so it need not be empty. Keys of slots that it has given away are not lost. */
+        /**
+         * Returns whether the server has restarted and lost most of its keys. The server need not be empty, because
+         * clients may have written since the restart. If the server has fewer slots than before, keys may have moved
+         * with the slots, so only an empty server counts.
+         */
         boolean hasLostMostOf(Count before) {
             boolean mostAreGone = slots < before.slots ? keys == 0 && before.keys > 0 : keys * 2 < before.keys;
             return !runId.equals(before.runId) && mostAreGone;
@@ -41,8 +46,8 @@ public final class KeyCounts {
 
     private void observe(Member member, NodeReport report) {
         Count now = new Count(report.runId(), report.keys(), member.slots().count());
-        // a replaced primary claims its old slots for a moment after its restart, but reports a failed cluster until it
-        // knows better
+        // A primary that a replica has replaced still claims its old slots for a moment after its restart. It reports a
+        // failed cluster until it learns of the failover, and its keys are not counted meanwhile.
         boolean undecided = !report.own().slots().isEmpty() && !member.goodVoter();
         if (undecided) {
             return;

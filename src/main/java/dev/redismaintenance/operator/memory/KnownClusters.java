@@ -20,8 +20,9 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * The clusters of a namespace that this process has observed. A cluster has no name, so it is known by the IDs of its nodes: two
- * observations with a node in common are of the same cluster. The names of pods only tell which pass to try before an observation.
+ * Remembers the clusters of a namespace that this operator process has observed. A Redis cluster has no name, so its
+ * node IDs identify it. Two observations that have a node in common belong to the same cluster. Pod names only serve to
+ * guess which cluster's pass is responsible for a pod before the pod has been observed.
  */
 public final class KnownClusters {
     private final BooleanSupplier holdsLease;
@@ -38,7 +39,7 @@ public final class KnownClusters {
         this.unassigned = ClusterMemory.empty(new ClusterId(0), holdsLease, failoverResults);
     }
 
-    /** Returns the memory for a cluster that was not observed yet. */
+    /** Creates an empty memory for a cluster that has not been observed yet. */
     public synchronized ClusterMemory unknown() {
         return ClusterMemory.empty(new ClusterId(++created), holdsLease, failoverResults);
     }
@@ -65,10 +66,10 @@ public final class KnownClusters {
     }
 
     /**
-     * Returns the cluster of an observation, and notes its members.
+     * Returns the memory of the observed cluster, and records the cluster's members.
      *
-     * @param recorded the nodes in the snapshot, which count while no server answers
-     * @param assumed the cluster whose pass observes; it stands if no node is known
+     * @param recorded the node IDs in the snapshot, which identify the cluster while no server answers
+     * @param assumed the cluster whose pass has made the observation. It is returned if no node ID is known
      */
     public synchronized ClusterMemory identify(
             ClusterView view, Set<NodeId> recorded, ClusterMemory assumed, Instant now) {
@@ -80,7 +81,8 @@ public final class KnownClusters {
         List<ClusterMemory> matching = clusters.keySet().stream()
                 .filter(known -> !Collections.disjoint(clusters.get(known).nodes(), nodes))
                 .toList();
-        // of clusters that have joined, the other one stays, because its pass may be under way
+        // If several known clusters have merged, a cluster other than the assumed cluster is kept, because the pass of
+        // that other cluster may be running right now.
         ClusterMemory found = matching.stream()
                 .min(Comparator.comparing(assumed::equals))
                 .orElseGet(() -> clusters.containsKey(assumed) ? unknown() : assumed);
@@ -98,8 +100,10 @@ public final class KnownClusters {
     }
 
     /**
-     * A server that knows no other one joins no clusters. It is alone in one observation, and beside its old cluster in another. Their
-     * maintenances would be handed from pass to pass for ever.
+     * Returns the node IDs that identify the cluster. A server that knows no other node is left out, unless the view
+     * has only such servers. An isolated server appears alone in one observation and together with its old cluster in
+     * another observation. If its ID counted in both, the maintenances would be handed from one pass to the other for
+     * ever.
      */
     private static Set<NodeId> identifying(ClusterView view) {
         boolean alone = view.all().stream().allMatch(Member::isolated);

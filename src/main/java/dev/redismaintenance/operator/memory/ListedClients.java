@@ -9,13 +9,16 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
-/** Keeps what a dry run has found among the connections of a server, so that a dry run that stays lists them only once a minute. */
+/**
+ * Caches what a dry run has found in the client list of a server. A dry run is reconciled for as long as it exists, and
+ * this cache limits it to one listing per server and minute.
+ */
 public final class ListedClients {
     private static final Duration KEPT = Duration.ofMinutes(1);
 
     private final Map<Key, Listing> listings = new ConcurrentHashMap<>();
 
-    /** A new dry run, or a changed one, gets a new list. */
+    /** The key includes the UID and the generation, so that a new or changed dry run lists the clients again. */
     public record Key(String resourceUid, Long generation, String runId) {}
 
     /** @param failure why the server did not list its connections */

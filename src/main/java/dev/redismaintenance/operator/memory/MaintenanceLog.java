@@ -15,14 +15,18 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Writes the log of one NodeMaintenance: each step, and each state between steps, once. A step is repeated until an observation shows its
- * result, and one that fails is tried every few seconds. Those repetitions have the level DEBUG.
+ * Writes the log of one NodeMaintenance, so that each step and each state between steps appears once. The operator
+ * repeats a step until an observation shows its result, and retries a failed step every few seconds. These repetitions
+ * are logged at the level DEBUG.
  */
 public final class MaintenanceLog {
 
     private static final Logger LOG = LoggerFactory.getLogger(MaintenanceLog.class);
 
-    /** Gossip and the start of a pod cause several shorter waits in each healthy maintenance. The events have those. */
+    /**
+     * Shorter waits are not logged, because gossip and the start of a pod cause several short waits in every healthy
+     * maintenance. The Kubernetes events still show these waits.
+     */
     private static final Duration SHORT_WAIT = Duration.ofSeconds(5);
 
     private Optional<String> lastStep = Optional.empty();
@@ -45,9 +49,10 @@ public final class MaintenanceLog {
     }
 
     /**
-     * Logs the condition Ready of a new status, unless it names a step.
+     * Logs the condition Ready of a new status. Nothing is logged if the decision is a step, because {@link #step} logs
+     * steps.
      *
-     * @param waited how long the reason of the decision has lasted
+     * @param waited for how long the decisions have had the current reason
      */
     public synchronized void state(
             NodeMaintenance resource, NodeMaintenanceStatus status, Decision decision, Duration waited) {
@@ -60,7 +65,8 @@ public final class MaintenanceLog {
                 ConditionList.find(status.getConditions(), ConditionType.Ready).orElseThrow();
         Predicate<Condition> same = known -> known.getReason().equals(ready.getReason())
                 && (decision instanceof Decision.Done || known.getMessage().equals(ready.getMessage()));
-        // the status has a wait before the log does; any other state in it was logged by the process that wrote it
+        // A wait appears in the stored status before it has lasted long enough to be logged. Any other state in the
+        // stored status was already logged by the operator process that wrote the status.
         boolean written = !waits
                 && ConditionList.find(resource, ConditionType.Ready)
                         .filter(same)

@@ -10,9 +10,11 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Ends a maintenance whose namespace is being deleted, because its finalizer keeps the namespace. Restoring is tried for {@link #EVERY}.
- * Then the resource is treated as if it had {@code skipShardsRestore}, which needs no safety check and no snapshot, and always ends
- * ({@link ForcedOpening}). The API server is asked only after that time, so an ordinary deletion costs no request.
+ * Ends a maintenance whose namespace is being deleted, because the maintenance's finalizer blocks that deletion. The
+ * operator first tries a normal restore for the time {@link #EVERY}. Then it treats the resource as if it had
+ * {@code skipShardsRestore}, which needs neither a safety check nor a snapshot and always ends ({@link ForcedOpening}).
+ * The namespace is read from the API server only after that time, so a maintenance that ends sooner costs no extra
+ * call.
  */
 public final class NamespaceDeletion {
     public static final Duration EVERY = Duration.ofSeconds(5);

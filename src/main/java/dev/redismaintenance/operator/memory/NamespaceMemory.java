@@ -19,10 +19,11 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * What a process remembers about one namespace and its resources.
+ * What the operator remembers about one namespace and its NodeMaintenances.
  *
- * @param reconciliations each holds the read lock; the process takes the write lock before it releases the Lease for good
- * @param resources by name
+ * @param reconciliations each reconciliation holds the read lock. The process takes the write lock before it gives up
+ *     the Lease for good
+ * @param resources the memory of each NodeMaintenance, by its name
  */
 public record NamespaceMemory(
         String name,
@@ -48,7 +49,7 @@ public record NamespaceMemory(
                 new ConcurrentHashMap<>());
     }
 
-    /** Returns the memory of this resource. A new resource of an old name starts with none. */
+    /** Returns the memory of this resource. A resource that was recreated under the same name gets an empty memory. */
     public ResourceMemory of(NodeMaintenance resource) {
         String uid = resource.getMetadata().getUid();
         return resources.compute(
@@ -75,7 +76,10 @@ public record NamespaceMemory(
                 .or(() -> clusters.ofPod(pod));
     }
 
-    /** Returns the item whose pass works on the resource. A pod of no known cluster gets its own, until an observation shows more. */
+    /**
+     * Returns the work item whose pass handles the resource. A pod of no known cluster gets a work item of its own,
+     * until an observation shows to which cluster the pod belongs.
+     */
     public WorkItem itemOf(NodeMaintenance resource) {
         ResourceMemory own = of(resource);
         if (Intent.hasNodeName(resource)) {
@@ -102,7 +106,10 @@ public record NamespaceMemory(
                 .orElse(""));
     }
 
-    /** Returns the known resources of the item with their names and UIDs only, which is enough for an event. */
+    /**
+     * Returns the known NodeMaintenances of the work item. They have only a name and a UID, which is enough to publish
+     * an event on them.
+     */
     public List<NodeMaintenance> referencesTo(WorkItem item) {
         List<NodeMaintenance> references = new ArrayList<>();
         resources.forEach((resource, own) -> {
@@ -124,7 +131,10 @@ public record NamespaceMemory(
         return Optional.ofNullable(resources.get(resource));
     }
 
-    /** Forgets these resources, their claims on the Lease, and the work on slots that no other one needs. Any thread may call this. */
+    /**
+     * Forgets the resources whose names match, and drops their claims on the Lease. It also drops the slot counts and
+     * migrations that no remaining resource needs. Any thread may call this method.
+     */
     public void forget(Predicate<String> gone) {
         resources.keySet().removeIf(gone);
         lease.keep(resources.keySet());

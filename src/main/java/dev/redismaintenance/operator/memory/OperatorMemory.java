@@ -8,9 +8,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 
-/** The root of all that a process remembers. Any thread may use it. */
+/** Holds everything that the operator process remembers, by namespace. The class is thread-safe. */
 public final class OperatorMemory {
-    /** Crashed servers and recent elections also concern the next maintenance, so a namespace outlives its last resource by this time. */
+    /**
+     * The memory of a namespace is kept this long after its last use, because crashed servers and recent elections also
+     * matter to the next maintenance.
+     */
     private static final Duration KEPT = CrashedServers.REMEMBERED;
 
     private final Function<String, NamespaceMemory> factory;

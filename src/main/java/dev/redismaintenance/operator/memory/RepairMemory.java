@@ -8,41 +8,49 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** What a process remembers for the repair of one cluster's placement. A process that forgets it waits for rest once more. */
+/**
+ * What the operator remembers for the repair of one cluster's placement. A repair waits until the cluster has been
+ * stable for a while. If this memory is lost, the repair only waits for that time again.
+ */
 public final class RepairMemory {
-    /** All nodes know of a step by then. */
+    /** Within this time, gossip has told all nodes about the effect of a repair step. */
     private static final Duration GOSSIP = Duration.ofSeconds(30);
 
     private final Map<NodeId, ShardSubscribers> subscribers = new ConcurrentHashMap<>();
     private String fingerprint = "";
-    private Optional<Instant> restsSince = Optional.empty();
-    private Instant ownUntil = Instant.MIN;
+    private Optional<Instant> stableSince = Optional.empty();
+    private Instant ownChangesUntil = Instant.MIN;
 
-    /** Notes an observation without a disturbance, and returns for how long the cluster has rested. */
+    /**
+     * Records an observation that found no disturbance, and returns for how long the cluster has been stable.
+     *
+     * @param present the fingerprint of the cluster. A changed fingerprint restarts the time, unless the repair has
+     *     just taken a step
+     */
     public synchronized Duration rests(String present, Instant now) {
-        if (restsSince.isEmpty() || (!present.equals(fingerprint) && now.isAfter(ownUntil))) {
-            restsSince = Optional.of(now);
+        if (stableSince.isEmpty() || (!present.equals(fingerprint) && now.isAfter(ownChangesUntil))) {
+            stableSince = Optional.of(now);
         }
         fingerprint = present;
-        return Duration.between(restsSince.get(), now);
+        return Duration.between(stableSince.get(), now);
     }
 
     public synchronized void disturbed() {
-        restsSince = Optional.empty();
-        ownUntil = Instant.MIN;
+        stableSince = Optional.empty();
+        ownChangesUntil = Instant.MIN;
     }
 
-    /** Notes a step of the repair, whose effect does not end the rest. */
+    /** Records a step of the repair. The changes that this step causes do not restart the time of stability. */
     public synchronized void stepped(Instant now) {
-        ownUntil = now.plus(GOSSIP);
+        ownChangesUntil = now.plus(GOSSIP);
     }
 
     /** Returns whether the effect of the last step may still be spreading. */
     public synchronized boolean hasJustStepped(Instant now) {
-        return now.isBefore(ownUntil);
+        return now.isBefore(ownChangesUntil);
     }
 
-    /** Returns the sharded subscribers of each node from before a step. */
+    /** Returns the clients that were subscribed to shard channels on each node before the last step. */
     public Map<NodeId, ShardSubscribers> subscribers() {
         return subscribers;
     }

@@ -8,14 +8,16 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** The errors of one resource that go on, so that each is reported once and not at every attempt. */
+/**
+ * Remembers the ongoing errors of one NodeMaintenance, so that each error is reported once and not at every attempt.
+ */
 public final class ReportedErrors {
     private final Set<String> missingPermissions = ConcurrentHashMap.newKeySet();
     private Optional<Instant> failingSince = Optional.empty();
     private Optional<NodeMaintenanceStatus> invalidStatus = Optional.empty();
     private boolean statusForbidden;
 
-    /** Records a failed reconciliation, and returns for how long they have been failing. */
+    /** Records a failed reconciliation, and returns for how long the reconciliations have been failing. */
     public Duration failed(Instant now) {
         failingSince = failingSince.or(() -> Optional.of(now));
         return Duration.between(failingSince.get(), now);
@@ -25,12 +27,17 @@ public final class ReportedErrors {
         failingSince = Optional.empty();
     }
 
-    /** Returns the messages that an event has reported. The caller adds to this set. */
+    /**
+     * Returns the messages about missing permissions that were already published as events. The caller adds to this
+     * set.
+     */
     public Set<String> missingPermissions() {
         return missingPermissions;
     }
 
-    /** Returns the last status that the API server refused as invalid. Its events are published. */
+    /**
+     * Returns the last status that the API server refused as invalid. The events for that status are already published.
+     */
     public Optional<NodeMaintenanceStatus> invalidStatus() {
         return invalidStatus;
     }
@@ -39,7 +46,12 @@ public final class ReportedErrors {
         return statusForbidden;
     }
 
-    /** @param entering a maintenance that ends goes on without a refused status, so its events are still published */
+    /**
+     * Records that the API server has not accepted a status.
+     *
+     * @param entering whether the resource asks for maintenance. An ending maintenance continues even if its status is
+     *     refused as invalid, so its events must still be published
+     */
     public void statusRefused(NodeMaintenanceStatus status, KubernetesException why, boolean entering) {
         statusForbidden = why.refused() ? entering : statusForbidden || why.forbidden();
         invalidStatus = why.refused() ? Optional.of(status) : invalidStatus;

@@ -11,13 +11,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * What a process remembers about one NodeMaintenance.
+ * What the operator remembers about one NodeMaintenance.
  *
- * @param automatic an automatic drain has created the resource
- * @param pods the pods whose slots are counted or moved for it
- * @param cluster that of its pod; the maintenance of a worker has none
- * @param standingBy since when it was not observed, because another operator process is at work
- * @param deferrals for how many passes in a row its decision has given way to others
+ * @param automatic whether the resource is an automatic maintenance
+ * @param pods the pods whose slots are counted or moved for this resource
+ * @param cluster the cluster of the resource's pod, or empty for the maintenance of a worker
+ * @param standingBy since when this process has not observed the resource because another operator process is active
+ * @param deferrals in how many passes in a row the resource's step was deferred in favour of other maintenances
  */
 public record ResourceMemory(
         String uid,
@@ -38,7 +38,11 @@ public record ResourceMemory(
         ReportedErrors errors,
         MaintenanceLog log) {
 
-    /** @param since when the stored status became outdated */
+    /**
+     * A computed status whose write to the API server was skipped.
+     *
+     * @param since when the stored status became outdated
+     */
     public record Unwritten(NodeMaintenanceStatus status, Instant since) {}
 
     ResourceMemory(NodeMaintenance resource) {
@@ -61,7 +65,9 @@ public record ResourceMemory(
                 new MaintenanceLog());
     }
 
-    /** Restarts the deadlines, because the maintenance has ended or another process carries it out. */
+    /**
+     * Restarts the deadlines. This is called when the maintenance has ended or another operator process carries it out.
+     */
     public void resetDeadlines() {
         phases.reset();
         unwritten.set(Optional.empty());

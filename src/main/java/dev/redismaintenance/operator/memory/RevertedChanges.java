@@ -25,19 +25,21 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Counts how often another program reverts what one maintenance has done. The operator of a cluster may apply its settings and labels every
- * few seconds, give an emptied primary slots again, or attach a detached replica. In a single observation, the first and the hundredth time
- * look the same, and each round can copy a shard. So a change that was reverted once is made again, and the second time it is not.
+ * Counts how often another program reverts the changes of one maintenance. The Redis operator that manages a cluster
+ * may reapply its settings and labels every few seconds, give slots back to an emptied primary, or attach a detached
+ * replica. A single observation cannot tell the first revert from the hundredth, and each repetition can copy a whole
+ * shard. A change is therefore made again after its first revert, but not after its second revert.
  *
- * <p>A change of the resource restarts all counts. A restarted server or pod restarts those of the setting and the label.
+ * <p>A change of the resource's spec resets all counts. A restart of the server or the pod resets the counts for the
+ * setting and the label.
  */
 public final class RevertedChanges {
     private static final Duration WITHIN = Duration.ofMinutes(10);
     private static final int ROUNDS = 2;
     private static final String SETTING = Setting.ALLOW_REPLICA_MIGRATION;
 
-    private Optional<Roles> roles = Optional.empty();
-    private Optional<Marks> marks = Optional.empty();
+    private Optional<RoleCounts> roles = Optional.empty();
+    private Optional<SettingAndLabelCounts> marks = Optional.empty();
     private volatile Reverted last = Reverted.NOTHING;
 
     /** Counts how often one change was found reverted. */
@@ -62,8 +64,11 @@ public final class RevertedChanges {
         }
     }
 
-    /** The counts for the slots and the replica role of one node, in one generation of the resource. */
-    private static final class Roles {
+    /**
+     * Counts how often one node has been given slots again or attached as a replica, during one generation of the
+     * resource.
+     */
+    private static final class RoleCounts {
         private final List<Object> key;
         private final Optional<NodeId> node;
         private final Counter refilled = new Counter();
@@ -71,14 +76,17 @@ public final class RevertedChanges {
         private SlotRanges owned;
         private SlotRanges movedAway = SlotRanges.NONE;
         private SlotRanges expected = SlotRanges.NONE;
-        /** A refill can last for several observations. It ends when slots leave the node again. */
+        /**
+         * Whether another program is moving slots back to the node. This can last for several observations and counts
+         * once. The flag is cleared when slots move off the node again.
+         */
         private boolean refilling;
 
-        Roles(List<Object> key, NodeMaintenance resource, Situation s, Instant now) {
+        RoleCounts(List<Object> key, NodeMaintenance resource, Situation s, Instant now) {
             this.key = key;
             this.node = s.node();
             this.owned = s.target().map(RevertedChanges::claimedBy).orElse(SlotRanges.NONE);
-            // the record of the progress carries the refusal over a restart
+            // After a restart of the operator, the stored ProgressRecord shows that the limit was already reached.
             if (MaintenanceRequest.of(resource).isStalledBy(Reason.UndoneByOthers)) {
                 refilled.times.addAll(Collections.nCopies(ROUNDS, now));
             }
@@ -105,15 +113,19 @@ public final class RevertedChanges {
     }
 
     /**
-     * Returns the slots that a node has got since the last observation. Its own claim decides. While slots move, the cluster's view is that
-     * of whichever nodes agree at the moment ({@code ViewBuilder}), and one that lags shows slots that have left.
+     * Returns the slots that a node has received since the last observation. The slots that the node itself claims are
+     * decisive. While slots move, the cluster view comes from whichever nodes agree at the moment
+     * ({@code ViewBuilder}), and a lagging node still shows slots that have already moved away.
      */
     static SlotRanges given(SlotRanges claimedBefore, SlotRanges movedAway, SlotRanges claimed, SlotRanges inView) {
         return claimed.minus(claimedBefore).plus(claimed.common(inView).common(movedAway));
     }
 
-    /** The counts for one run of the server in one pod, in one generation of the resource. */
-    private record Marks(List<Object> key, Counter setting, Counter label) {}
+    /**
+     * Counts the reverts of the setting and of the label, for one server process in one pod and one generation of the
+     * resource.
+     */
+    private record SettingAndLabelCounts(List<Object> key, Counter setting, Counter label) {}
 
     public Reverted observe(NodeMaintenance resource, Situation s, Instant now) {
         last = count(resource, s, now);
@@ -132,9 +144,10 @@ public final class RevertedChanges {
             return Reverted.NOTHING;
         }
         Long generation = resource.getMetadata().getGeneration();
-        // a node that has lost its disk has a new id, and this operator attaches it
+        // The node ID is part of the key. A node that has lost its disk has a new ID, and this operator itself attaches
+        // that node, which must not count as a revert.
         List<Object> key = List.of(generation, s.node());
-        Roles known = roles.filter(r -> r.key.equals(key)).orElseGet(() -> new Roles(key, resource, s, now));
+        RoleCounts known = roles.filter(r -> r.key.equals(key)).orElseGet(() -> new RoleCounts(key, resource, s, now));
         roles = Optional.of(known);
         Optional<Member> target = s.target().filter(Member::reachable);
         target.ifPresent(member -> known.observe(member, now));
@@ -147,10 +160,10 @@ public final class RevertedChanges {
                 known.attached.tooOften());
     }
 
-    private Marks observe(Long generation, NodeReport report, PodFacts pod, Instant now) {
+    private SettingAndLabelCounts observe(Long generation, NodeReport report, PodFacts pod, Instant now) {
         List<Object> key = List.of(generation, report.runId(), pod.uid());
-        Marks known =
-                marks.filter(m -> m.key().equals(key)).orElseGet(() -> new Marks(key, new Counter(), new Counter()));
+        SettingAndLabelCounts known =
+                marks.filter(m -> m.key().equals(key)).orElseGet(() -> new SettingAndLabelCounts(key, new Counter(), new Counter()));
         boolean set = report.setting(SETTING).equals(Optional.of(Setting.given(SETTING)));
         known.setting().observe(set, !set, now);
         known.label().observe(pod.closed(), !pod.closed(), now);
@@ -158,8 +171,10 @@ public final class RevertedChanges {
     }
 
     /**
-     * Records slots that this process is about to give to the node. A source that restarts from an older file imports each slot of which it
-     * still has keys ({@code verifyClusterConfigWithData}), and the operator completes that migration before it moves the slot away again.
+     * Records the slots that this operator is about to give to the node, so that their arrival does not count as a
+     * revert. That happens when the source of a migration restarts from an older file. The source then imports each
+     * slot of which it still has keys ({@code verifyClusterConfigWithData}). The operator completes that import before
+     * it moves the slot away again.
      */
     public void expect(Step step) {
         List<Transfer> transfers = List.of();
@@ -176,7 +191,10 @@ public final class RevertedChanges {
         }
     }
 
-    /** Records slots that this process has moved, because they may come back before the next observation. */
+    /**
+     * Records the slots that this operator has moved off the node. Another program may move them back before the next
+     * observation, which would then see no change.
+     */
     public void moved(Transfer transfer) {
         roles.filter(r -> r.node.equals(Optional.of(transfer.from()))).ifPresent(r -> {
             r.movedAway = r.movedAway.plus(transfer.slots());

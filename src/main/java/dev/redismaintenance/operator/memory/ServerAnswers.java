@@ -10,8 +10,9 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The answers of servers for one round of observations. Each server is asked once, however many pods are observed. A pod on a worker
- * without power therefore costs one timeout, and not one for each maintenance. Any thread may use it.
+ * Caches the answers of the servers for one round of observations. Each server is queried once, however many pods are
+ * observed. A pod on a worker without power therefore costs one timeout in total, instead of one timeout per
+ * maintenance. The class is thread-safe.
  */
 public final class ServerAnswers {
     private final Map<Endpoint, NodeReport> reports = new ConcurrentHashMap<>();
@@ -33,7 +34,7 @@ public final class ServerAnswers {
         this.reader = reader;
     }
 
-    /** Returns an empty round that asks in the same way. */
+    /** Returns an empty cache that queries the servers with the same {@link Reader}. */
     public ServerAnswers nextRound() {
         return new ServerAnswers(reader);
     }

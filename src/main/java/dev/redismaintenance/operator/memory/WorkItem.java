@@ -1,6 +1,9 @@
 package dev.redismaintenance.operator.memory;
 
-/** What the operator works on in one pass. Its queue runs one pass at a time for each. */
+/**
+ * An entry of the operator's work queue, which one pass reconciles. The queue never runs two passes for the same item
+ * at the same time.
+ */
 public sealed interface WorkItem {
     String namespace();
 

@@ -1,2 +1,5 @@
-/** Everything that a process remembers between reconciliations, by namespace, cluster and resource. A restart may lose all of it. */
+/**
+ * Holds what the operator remembers between reconciliations, by namespace, cluster and resource. It is safe to lose all
+ * of this state in a restart.
+ */
 package dev.redismaintenance.operator.memory;
