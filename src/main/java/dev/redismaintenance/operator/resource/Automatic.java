@@ -6,18 +6,31 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Recognises the NodeMaintenances that the operator has created because a Kubernetes Node is about to be drained. */
+/**
+ * Reads the labels and annotations of automatic maintenances. These are the NodeMaintenances that the operator creates
+ * itself, for example because a worker is about to be drained.
+ */
 public final class Automatic {
     /**
-     * The label is {@code "true"} on an automatic maintenance and on those of its pods. The policy {@code redis-maintenance-node} lets
-     * nobody add or remove it on a resource with {@code nodeName}. Earlier versions could not read a resource with a new field instead.
+     * This label is {@code "true"} on an automatic maintenance and on the maintenances of its pods. The admission
+     * policy {@code redis-maintenance-node} lets nobody add or remove the label on a resource with {@code nodeName}. It
+     * is a label instead of a field because earlier versions cannot read a resource with a new field.
      */
     public static final String LABEL = "redis-maintenance.dev/automatic";
-    /** The annotation says why the operator deletes the resource. A deletion without it is a person's. */
+    /**
+     * The operator sets this annotation to the reason before it deletes the resource. If a deleted resource lacks the
+     * annotation, a person has deleted the resource.
+     */
     public static final String ENDED = "redis-maintenance.dev/ended";
-    /** The label names the kind of the refused request for which the maintenance was created. Only the webhook leads to it. */
+    /**
+     * This label names the kind of request, such as a drain or an update, for which the maintenance was created. The
+     * label exists only if the webhook has received that request.
+     */
     public static final String REQUESTED_BY = "redis-maintenance.dev/requested-by";
-    /** The annotation has the UID of the pod that was asked to leave, which tells that pod from its successor. */
+    /**
+     * This annotation holds the UID of the pod that was asked to stop. The UID distinguishes that pod from a
+     * replacement with the same name.
+     */
     public static final String POD_UID = "redis-maintenance.dev/pod-uid";
 
     /** The annotation says that the program which removes the worker waits only for minutes. */
@@ -29,7 +42,9 @@ public final class Automatic {
         return Intent.annotation(m, DEADLINE).isPresent();
     }
 
-    /** Returns the kind of the request that has started this maintenance, or its owner. */
+    /**
+     * Returns the kind of request that has started this maintenance, or that has started the maintenance of its worker.
+     */
     public static Optional<LeaveRequest.Kind> requestedBy(NodeMaintenance m) {
         return Stream.of(LeaveRequest.Kind.values())
                 .filter(kind ->
@@ -37,7 +52,7 @@ public final class Automatic {
                 .findFirst();
     }
 
-    /** Returns whether the maintenance is for one pod that leaves alone, while its worker stays in service. */
+    /** Returns whether the maintenance is for a single pod that is to stop while its worker stays in service. */
     public static boolean ofSinglePod(NodeMaintenance m) {
         return !Intent.hasNodeName(m)
                 && requestedBy(m)

@@ -7,16 +7,23 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Makes the maintenance of a Kubernetes Node end in the same way with every propagation policy of its deletion.
+ * Makes the maintenance of a worker end in the same way, whichever propagation policy its deletion has.
  *
- * <p>With {@code Foreground}, the garbage collector deletes the NodeMaintenances of all pods at once. With {@code Orphan}, it removes their
- * owner references. The operator reads them as if neither had happened. The owner's finalizers cannot tell the policy, because the
- * collector removes its own within moments. So an owner that is being deleted gives a pod its turn by setting {@code mode: Off}.
+ * <p>With {@code Foreground}, the garbage collector deletes the NodeMaintenances of all the worker's pods at once. With
+ * {@code Orphan}, the collector removes their owner references. The operator reads the pods' NodeMaintenances as if the
+ * collector had done neither. The finalizers of the worker's NodeMaintenance do not reveal the policy, because the
+ * collector removes its own finalizer within moments.
+ *
+ * <p>A deletion timestamp on a pod's NodeMaintenance may therefore come from the collector. While the worker's
+ * NodeMaintenance is being deleted, the operator starts each pod's return to service by setting {@code mode: Off}.
  */
 public final class CascadingDeletion {
     private CascadingDeletion() {}
 
-    /** Returns the NodeMaintenances of a namespace without the changes of the garbage collector. The given objects stay unchanged. */
+    /**
+     * Returns the NodeMaintenances of a namespace as they were before the garbage collector deleted or orphaned any of
+     * them. The given objects are not modified.
+     */
     public static List<NodeMaintenance> ignoredIn(List<NodeMaintenance> all) {
         List<NodeMaintenance> owners = all.stream()
                 .filter(m -> Intent.hasNodeName(m) && m.isMarkedForDeletion())
@@ -30,9 +37,12 @@ public final class CascadingDeletion {
                 .toList();
     }
 
-    /** Returns the change that has to precede the deletion of a pod's NodeMaintenance, if deleting it would not end it. */
+    /**
+     * Returns a copy of the pod's NodeMaintenance with {@code mode: Off}, which the caller has to store before it
+     * deletes that resource. Returns empty if the deletion alone ends the pod's maintenance.
+     */
     public static Optional<NodeMaintenance> turnOf(NodeMaintenance child, NodeMaintenance owner) {
-        if (!owner.isMarkedForDeletion() || hasTurn(child)) {
+        if (!owner.isMarkedForDeletion() || mayReturnToService(child)) {
             return Optional.empty();
         }
         NodeMaintenance off = Serialization.clone(child);
@@ -45,14 +55,17 @@ public final class CascadingDeletion {
         if (!Children.ownedBy(child, owner)) {
             copy.getMetadata().setOwnerReferences(List.of(Children.referenceTo(owner)));
         }
-        if (!hasTurn(child)) {
+        if (!mayReturnToService(child)) {
             copy.getMetadata().setDeletionTimestamp(null);
         }
         return copy;
     }
 
-    /** A pod that began to return before its owner was deleted goes on. */
-    private static boolean hasTurn(NodeMaintenance child) {
+    /**
+     * Returns whether the pod may return to service now. A pod whose return began before the worker's NodeMaintenance
+     * was deleted continues its return.
+     */
+    private static boolean mayReturnToService(NodeMaintenance child) {
         return !child.getSpec().getMode().enters()
                 || (child.isMarkedForDeletion()
                         && ProgressReader.record(child).stage().returns());

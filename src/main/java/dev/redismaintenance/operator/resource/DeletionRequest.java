@@ -10,15 +10,20 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A deletion, a resize or a scale-down, as its NodeMaintenance records it. The pod is left unchanged, because a request that names a
- * resourceVersion would otherwise end in a conflict ({@code Store.Update} and {@code Store.Delete} in the API server).
+ * A deletion, a resize or a scale-down of a pod, as the annotations of its NodeMaintenance record it. The operator does
+ * not record the request on the pod. A change to the pod would make a request that names a resourceVersion fail with a
+ * conflict ({@code Store.Update} and {@code Store.Delete} in the API server).
  *
- * @param at      when the webhook got the request
- * @param started tells the server from its next run in the same pod
+ * @param at when the webhook received the request
+ * @param started when the server's container started, which distinguishes the server from a later restart in the same
+ *     pod
  */
 public record DeletionRequest(String podUid, Instant at, Instant started) {
 
-    /** The kubelet restarts a container within seconds of its resize, unless the worker lacks the room. */
+    /**
+     * The request expires if the server is still running after this time. The kubelet restarts a container within
+     * seconds of its resize, unless the worker lacks room for the new size.
+     */
     public static final Duration LIFETIME = Duration.ofSeconds(60);
 
     private static final String AT = "redis-maintenance.dev/requested-at";
@@ -28,7 +33,7 @@ public record DeletionRequest(String podUid, Instant at, Instant started) {
         return new DeletionRequest(pod.uid(), now, pod.reach().started().orElse(Instant.EPOCH));
     }
 
-    /** A garbled time counts as long ago, so that the maintenance ends. */
+    /** Reads the request from the annotations. An unreadable time counts as long ago, so that the maintenance ends. */
     static DeletionRequest read(NodeMaintenance m) {
         return new DeletionRequest(Automatic.podUid(m).orElse(""), time(m, AT), time(m, STARTED));
     }
@@ -44,7 +49,7 @@ public record DeletionRequest(String podUid, Instant at, Instant started) {
         return Map.of(Automatic.POD_UID, podUid, AT, at.toString(), STARTED, started.toString());
     }
 
-    /** Returns whether the pod has the very run of the server that the request means. */
+    /** Returns whether this is the pod of the request, and its server has not restarted since the request. */
     public boolean means(PodFacts pod) {
         return pod.uid().equals(podUid)
                 && pod.reach().started().orElse(Instant.EPOCH).equals(started);

@@ -17,7 +17,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Reads what version 0.2.0 and earlier versions stored only in the status. No other class takes a status for an input. */
+/**
+ * Reads the progress that version 0.2.0 and earlier versions stored only in the status. No other class uses a status as
+ * an input for decisions.
+ */
 public final class EarlierStatus {
 
     /** The reasons of {@code Ready} while a failover may have been requested. */
@@ -26,7 +29,7 @@ public final class EarlierStatus {
 
     private EarlierStatus() {}
 
-    /** Returns empty if no operator has written a status. */
+    /** Derives a progress record from the status. Returns empty if no operator has written a status. */
     static Optional<ProgressRecord> progress(NodeMaintenance m) {
         if (!Reported.exists(m)) {
             return Optional.empty();
@@ -76,8 +79,9 @@ public final class EarlierStatus {
     }
 
     /**
-     * Returns whether an operator pod of an earlier version has gone on since the record was written, as it may during an upgrade. This
-     * version stores the record first, so its own status never contradicts an older record.
+     * Returns whether an operator pod of an earlier version has continued the maintenance since the record was written,
+     * which can happen during an upgrade. A condition that is newer than the record and contradicts the record shows
+     * this. The current version never writes such a condition, because it stores the record before the status.
      */
     static boolean supersedes(NodeMaintenance m, ProgressText.Stored stored) {
         Stage stage = stored.progress().stage();
@@ -92,7 +96,10 @@ public final class EarlierStatus {
                 .isPresent();
     }
 
-    /** Returns whether a version has worked on the maintenance that forbade promotions. It writes a status without SameVersion. */
+    /**
+     * Returns whether an earlier version, which forbade the promotion of nodes in maintenance, may have worked on this
+     * maintenance. The status of such a version lacks the condition {@code SameVersion}.
+     */
     public static boolean mayHaveForbiddenPromotion(NodeMaintenance m) {
         return Reported.notedBegun(m) && !Reported.is(m, ConditionType.SameVersion);
     }

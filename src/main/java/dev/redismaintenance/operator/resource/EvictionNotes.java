@@ -15,8 +15,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Stores the evictions that a NodeMaintenance has requested in an annotation, as a comma-separated list of {@code PURPOSE/POD/UID/TIME}.
- * The annotation outlives the NodeMaintenances of the pods and the operator process.
+ * Stores the evictions that the maintenance of a worker has requested in an annotation of that maintenance. The value
+ * is a comma-separated list of {@code PURPOSE/POD/UID/TIME}. The annotation survives the deletion of the pods'
+ * NodeMaintenances and a restart of the operator.
  */
 public final class EvictionNotes {
     public static final String ANNOTATION = "redis-maintenance.dev/evicted";
@@ -30,7 +31,7 @@ public final class EvictionNotes {
                 .toList();
     }
 
-    /** Returns the annotation with these evictions at the present time. */
+    /** Returns the value of the annotation with these evictions added, or renewed, with the time {@code now}. */
     public static String with(NodeMaintenance resource, List<Step.EvictPod> evictions, Instant now) {
         List<String> prefixes = evictions.stream()
                 .map(e -> e.purpose() + "/" + e.pod() + "/" + e.uid() + "/")
@@ -45,7 +46,10 @@ public final class EvictionNotes {
         return Intent.annotation(resource, ANNOTATION).orElse("");
     }
 
-    /** Parses one entry. An entry that a person has made unreadable is ignored, and so is a purpose of an earlier version. */
+    /**
+     * Parses one entry. An entry is ignored if a person has made it unreadable, or if only an earlier version knows its
+     * purpose.
+     */
     private static Optional<EvictionRecord> parse(String[] parts, Instant now) {
         if (parts.length != PARTS) {
             return Optional.empty();

@@ -6,8 +6,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Completes advice that names a field of the spec with the command that sets it. Users of the annotation have written no spec, and do not
- * know the NodeMaintenance that the operator has created for them. Only the text changes.
+ * Appends a kubectl command to a message that advises setting a field of the spec. Users of automatic maintenance have
+ * written no spec, and do not know the NodeMaintenance that the operator has created for them. Only the message of a
+ * decision changes.
  */
 public final class FieldAdvice {
     private static final Pattern FIELD = Pattern.compile(
@@ -16,7 +17,10 @@ public final class FieldAdvice {
 
     private FieldAdvice() {}
 
-    /** The advice names the maintenance of the worker, which hands its spec on. */
+    /**
+     * Appends the command if the decision holds up an automatic maintenance. For a pod of a drained worker, the command
+     * patches the worker's NodeMaintenance, which passes its spec on to the maintenances of its pods.
+     */
     public static Decision addTo(Decision decision, MaintenanceRequest asked) {
         return decision.holds() && asked.automatic()
                 ? decision.saying(addTo(
@@ -24,7 +28,10 @@ public final class FieldAdvice {
                 : decision;
     }
 
-    /** The message of a worker may quote that of a pod, which has the command already. */
+    /**
+     * Appends the command unless the message already has a patch command. That happens when the message of a worker
+     * quotes the message of a pod.
+     */
     public static String addTo(String message, String namespace, String name) {
         Matcher field = FIELD.matcher(message);
         if (!field.find() || message.contains(PATCH)) {

@@ -5,7 +5,11 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** On the maintenance of a worker, the UIDs of the pods that it wants to evict for their return. Their own maintenances close them. */
+/**
+ * Reads the annotation in which the maintenance of a worker lists the UIDs of the pods that it wants to evict again, so
+ * that they move back to that worker. The maintenance of each listed pod then takes the pod out of service for that
+ * eviction.
+ */
 public final class GoingHomeNotes {
 
     public static final String ANNOTATION = "redis-maintenance.dev/going-home";

@@ -8,7 +8,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** Reads what a NodeMaintenance requests from its spec and metadata. */
+/** Reads the spec and the metadata of a NodeMaintenance to tell what the resource requests. */
 public final class Intent {
     /** This annotation is set only on the in-memory copy of one reconciliation, and is never stored. */
     private static final String NAMESPACE_ENDS = "redis-maintenance.dev/namespace-ends";

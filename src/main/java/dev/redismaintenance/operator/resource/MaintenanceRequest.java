@@ -29,12 +29,14 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * What is asked of a pod or a worker, and how far that has come. Observers and planners take this value instead of the resource. So it can
- * also stand for a pod whose NodeMaintenance does not exist yet, or for a drain that nobody has begun.
+ * The request to take a pod or a worker out of service, together with its progress. Observers and planners use this
+ * value instead of the NodeMaintenance resource. The value can therefore also represent a pod whose NodeMaintenance
+ * does not exist yet, or a hypothetical drain for a forecast.
  *
- * @param created when the request was made; the pods of a worker that have no NodeMaintenance yet are as old as the worker's request
- * @param spec must not be changed
- * @param owner the request of the worker, for one of its pods
+ * @param created when the request was made. A pod of a worker that has no NodeMaintenance yet takes the time of the
+ *     worker's request
+ * @param spec the spec of the resource, which callers must not modify
+ * @param owner the worker's request, if this request is for one of that worker's pods
  */
 public record MaintenanceRequest(
         String namespace,
@@ -54,13 +56,13 @@ public record MaintenanceRequest(
             Comparator.comparing(MaintenanceRequest::created).thenComparing(MaintenanceRequest::uid);
 
     /**
-     * Who has asked.
+     * What has caused the request.
      *
-     * @param requestedBy the kind of the request that the webhook has refused
-     * @param turn the place of a pod among those of its worker
-     * @param deadline the program that removes the worker waits only for minutes
-     * @param podUid tells a single pod that was asked to leave from its successor
-     * @param deletion present if the request waits only for a failover
+     * @param requestedBy the kind of request that the webhook has received for the pod, such as a drain or an update
+     * @param turn the position of the pod in the order in which the pods of its worker go into maintenance
+     * @param deadline whether the program that removes the worker waits only for minutes
+     * @param podUid the UID of a single pod that was asked to stop, which distinguishes that pod from its replacement
+     * @param deletion present for a deletion, a resize or a scale-down, which waits only for a failover
      */
     public record Origin(
             boolean automatic,
@@ -73,13 +75,15 @@ public record MaintenanceRequest(
             Overrides overrides) {}
 
     /**
-     * What is stored about the request.
+     * What the NodeMaintenance stores about the request.
      *
-     * @param generation empty if no resource exists
-     * @param declined a person has deleted the automatic maintenance
-     * @param byEarlierVersion a version has worked on it that kept nodes from promotion
-     * @param goingHome the UIDs of the pods that a worker wants to evict for their return
-     * @param evictions the {@link EvictionNotes} of a worker
+     * @param generation the generation of the resource, or empty if no resource exists
+     * @param declined whether a person has deleted the automatic maintenance
+     * @param goingHome the UIDs of the pods that the worker's maintenance wants to evict, so that they move back to the
+     *     worker
+     * @param evictions the text of the {@link EvictionNotes} of a worker's maintenance
+     * @param byEarlierVersion whether an earlier version, which forbade the promotion of nodes, may have worked on the
+     *     request
      */
     public record State(
             Optional<Long> generation,
@@ -189,7 +193,9 @@ public record MaintenanceRequest(
                 namespace, pod.name(), pod.uid(), TimeText.of(now), spec, origin, Optional.empty(), State.UNSAVED);
     }
 
-    /** Returns what this request of a worker asks of one of its pods. */
+    /**
+     * Returns the request that this worker's request implies for one of the worker's pods. The result is not stored.
+     */
     public MaintenanceRequest forPod(String pod) {
         Origin last = new Origin(
                 automatic(),
@@ -211,7 +217,10 @@ public record MaintenanceRequest(
                 State.UNSAVED);
     }
 
-    /** Returns the requests of a worker's pods that have a NodeMaintenance, in the order of their turns. */
+    /**
+     * Returns the requests for this worker's pods that have a NodeMaintenance, in the order in which the pods go into
+     * maintenance.
+     */
     public List<MaintenanceRequest> parts(List<MaintenanceRequest> all) {
         return all.stream()
                 .filter(part -> part.isPartOf(this))
@@ -221,7 +230,10 @@ public record MaintenanceRequest(
                 .toList();
     }
 
-    /** Returns what this request of a worker asks of the pods that it has found, and that have no NodeMaintenance yet. */
+    /**
+     * Returns the implied requests for the pods that this worker's maintenance has found and that have no
+     * NodeMaintenance yet.
+     */
     public List<MaintenanceRequest> pending(List<MaintenanceRequest> all) {
         return progress().pending().stream()
                 .filter(pod -> all.stream()
@@ -230,7 +242,10 @@ public record MaintenanceRequest(
                 .toList();
     }
 
-    /** Returns the request of a pod as it will be when it is ended. It is a dry run, so that nothing is asked only because of it. */
+    /**
+     * Returns this pod's request as it will be when the maintenance ends, to preview the return to service. The result
+     * is a dry run, so that no query is made only for this preview.
+     */
     public MaintenanceRequest endingWith(NodeMaintenanceSpec asked) {
         NodeMaintenanceSpec off = Serialization.clone(asked);
         off.setMode(Mode.Off);
@@ -253,12 +268,12 @@ public record MaintenanceRequest(
         return EvictionNotes.read(state.evictions(), now);
     }
 
-    /** Returns whether a NodeMaintenance exists for it. */
+    /** Returns whether a NodeMaintenance exists for this request. */
     public boolean isSaved() {
         return state.generation().isPresent();
     }
 
-    /** Returns whether the resource has what its present spec asks for: it is in maintenance, or restored. */
+    /** Returns whether the current spec is fulfilled, which means that the pod or worker is released or restored. */
     public boolean isReady() {
         return (stage() == Stage.RELEASED || stage() == Stage.ENDED) && !isDeleted();
     }
@@ -296,7 +311,7 @@ public record MaintenanceRequest(
                 .map(worker -> worker.spec().getNodeName());
     }
 
-    /** Returns the request of the worker, or else this one. */
+    /** Returns the worker's request that owns this request, or this request if it has no owner. */
     public MaintenanceRequest root() {
         return owner.orElse(this);
     }
@@ -321,33 +336,39 @@ public record MaintenanceRequest(
         return origin.scope();
     }
 
-    /** Returns whether the pod leaves alone, while its worker stays in service. */
+    /** Returns whether the request is for a single pod that is to stop while its worker stays in service. */
     public boolean isOfSinglePod() {
         return !isOfWorker()
                 && requestedBy().filter(kind -> kind != LeaveRequest.Kind.Drain).isPresent();
     }
 
-    /** Returns whether a drain has started the request, with the webhook or without. */
+    /** Returns whether a drain has started the request, whether or not the webhook is in use. */
     public boolean isOfDrain() {
         return automatic() && root().isOfWorker();
     }
 
-    /** Returns the worker or the single pod that is asked for. */
+    /** Returns the worker that the request is for. If the request belongs to no worker, returns its pod. */
     public DrainTarget target() {
         return worker().<DrainTarget>map(DrainTarget.Worker::new).orElseGet(() -> new DrainTarget.Pod(pod()));
     }
 
-    /** Returns whether its end was asked for, or that of its worker's request. */
+    /** Returns whether this request, or the worker's request that owns it, has been told to end the maintenance. */
     public boolean returns() {
         return !wants() || (!root().wants() && !root().dryRun());
     }
 
-    /** Returns the request whose progress applies to the pod: that of its worker, until the pod has a NodeMaintenance. */
+    /**
+     * Returns the request whose progress applies to the pod. Until the pod has its own NodeMaintenance, that is the
+     * worker's request.
+     */
     public MaintenanceRequest effective() {
         return isSaved() ? this : root();
     }
 
-    /** Returns whether the check of the drains begins and ends the request. Those of a worker's pods follow their owner. */
+    /**
+     * Returns whether the periodic check for drains creates and ends this request. The requests for the pods of a
+     * worker are created and ended by the worker's maintenance instead.
+     */
     public boolean isAutomaticRoot() {
         return isOfSinglePod() || (automatic() && isOfWorker());
     }
@@ -360,7 +381,10 @@ public record MaintenanceRequest(
         return state.stage();
     }
 
-    /** Returns whether other requests must respect this one: it is not given up, and a dry run counts only if it had begun. */
+    /**
+     * Returns whether other requests must respect this request. It must ask for maintenance and must not have been
+     * given up. A stored dry run counts only if the maintenance had begun before it became a dry run.
+     */
     public boolean holds() {
         return wants() && (!spec.isDryRun() || hasBegun() || !isSaved()) && !givenUp();
     }
@@ -402,7 +426,10 @@ public record MaintenanceRequest(
         return progress().get(Text.SNAPSHOT);
     }
 
-    /** Returns whether the worker is released. That counts for an earlier spec too, because somebody may have read the status. */
+    /**
+     * Returns whether the worker is released. A release for an earlier generation of the spec counts too, because
+     * somebody may have read that status and may be shutting the worker down.
+     */
     public boolean releases() {
         return wants() && progress().stage() == Stage.RELEASED;
     }
@@ -412,9 +439,10 @@ public record MaintenanceRequest(
         return state.generation().equals(Optional.of(progress().generation()));
     }
 
-    /** Returns what the planners need of it. */
+    /** Returns the part of the request that the planners need. */
     public Request toPlan(Instant now) {
-        // the time of a promotion is stored, so that a restart does not begin the wait for the failed primary again
+        // The time of a promotion is stored, so that a restart of the operator does not restart the wait for the failed
+        // primary.
         Optional<Instant> replicaUntil =
                 is(Fact.REPLICA) ? Optional.of(now) : progress().time(Text.PROMOTED);
         return new Request(
@@ -437,7 +465,10 @@ public record MaintenanceRequest(
                         time -> snapshot().isPresent() && !progress().stage().returns()));
     }
 
-    /** Returns the runs that any request of this pod has noted, because one may rest while another one joins the server. */
+    /**
+     * Returns the server runs that any request for this pod has recorded. All requests count, because one request may
+     * be idle while another request joins the restarted server to the cluster.
+     */
     public Set<ServerRun> runsOfPod(List<MaintenanceRequest> all) {
         return all.stream()
                 .filter(other -> pod().equals(other.pod()))

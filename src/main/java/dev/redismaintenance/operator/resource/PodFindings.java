@@ -14,8 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores what was found about pods once and cannot be observed again: lost keys, and how a pod's maintenance has ended. The conditions
- * are written from it. It is an annotation with a JSON list, because earlier versions cannot read a status with a new field.
+ * Stores the findings about pods that cannot be observed a second time, namely lost keys and the outcome of a pod's
+ * maintenance. The status conditions are built from these findings. They are stored as a JSON list in an annotation,
+ * because earlier versions cannot read a status with a new field.
  */
 public final class PodFindings {
     public static final String ANNOTATION = "redis-maintenance.dev/findings";
@@ -25,12 +26,18 @@ public final class PodFindings {
 
     private static final Logger LOG = LoggerFactory.getLogger(PodFindings.class);
 
-    /** @param pod empty for the whole message of a condition that an earlier version wrote */
+    /**
+     * @param pod the name of the pod. It is empty if the text is the whole message of a condition that an earlier
+     *     version wrote
+     */
     public record Entry(String pod, Finding reason, String text) {}
 
     private PodFindings() {}
 
-    /** Returns the findings with these reasons. A condition with such a reason stands in for them if none is stored. */
+    /**
+     * Returns the stored findings that have one of these reasons. If there is no such finding but the condition has one
+     * of the reasons, the condition's message is returned as the only finding.
+     */
     public static List<Entry> of(NodeMaintenance resource, ConditionType type, List<Finding> reasons) {
         List<Entry> entries = stored(resource).stream()
                 .filter(e -> reasons.contains(e.reason()))
@@ -58,7 +65,7 @@ public final class PodFindings {
         }
     }
 
-    /** Returns the first entry of each pod, as long as there is room. */
+    /** Returns the first entry of each pod, until the texts have reached the length limit of a condition. */
     public static List<Entry> firstOfEachPod(Stream<Entry> entries) {
         Map<String, Entry> byPod = new LinkedHashMap<>();
         entries.forEachOrdered(entry -> {

@@ -10,7 +10,10 @@ public final class ProgressReader {
 
     private ProgressReader() {}
 
-    /** Returns the record as this version has stored it. */
+    /**
+     * Returns the record from the annotation, unless an earlier version of the operator has continued the maintenance
+     * since the record was written.
+     */
     public static Optional<ProgressRecord> stored(NodeMaintenance m) {
         return ProgressText.read(m)
                 .filter(stored -> !EarlierStatus.supersedes(m, stored))
@@ -25,7 +28,10 @@ public final class ProgressReader {
         return record(m).is(fact);
     }
 
-    /** Returns the stage for the present spec. */
+    /**
+     * Returns the recorded stage if it applies to the current spec. Otherwise returns the stage with which that spec
+     * starts, which is {@code ENTERING} or {@code RETURNING}.
+     */
     public static Stage of(NodeMaintenance m) {
         ProgressRecord progress = record(m);
         Stage unknown = Intent.wants(m) ? Stage.ENTERING : Stage.RETURNING;

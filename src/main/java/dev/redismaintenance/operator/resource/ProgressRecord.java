@@ -12,12 +12,13 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * How far a request has come, as far as the cluster cannot show that. It is stored in an annotation of the NodeMaintenance, before the
- * status and before the step that depends on it. Decisions read it, and never the status.
+ * Records the part of a request's progress that cannot be observed in the cluster. The operator stores the record in an
+ * annotation of the NodeMaintenance, before it writes the status and before it takes a step that depends on the record.
+ * Decisions read this record and never the status.
  *
- * @param generation that of the spec to which the stage applies
+ * @param generation the generation of the spec to which the stage applies
  * @param stalledBy why a person has to act
- * @param texts the facts that have a value
+ * @param texts the facts that have a value, such as a name or a time
  */
 public record ProgressRecord(
         long generation, Stage stage, Optional<Reason> stalledBy, Set<Fact> facts, Map<Text, String> texts) {
@@ -25,11 +26,14 @@ public record ProgressRecord(
     public static final ProgressRecord NONE =
             new ProgressRecord(-1, Stage.PENDING, Optional.empty(), Set.of(), Map.of());
 
-    /** What holds for the pod or the worker of a request. */
+    /** The yes-or-no facts about the pod or the worker of a request. */
     public enum Fact {
         /** The pod has left its worker. */
         LEFT,
-        /** The pod has left its worker, and is not closed for its return. */
+        /**
+         * The pod has left its worker and is an ordinary node. It has not been taken out of service for its move back
+         * to that worker.
+         */
         SERVES,
         /** The node was a replica at the last observation. */
         REPLICA,
@@ -37,9 +41,12 @@ public record ProgressRecord(
         FAILOVER,
         /** A PodDisruptionBudget refuses the eviction of the pod. */
         BUDGET,
-        /** The node is restored, or stays as it is on purpose. Only the label and the snapshot may be left. */
+        /**
+         * The node is restored, or is deliberately left as it is. At most the pod's label and the snapshot remain to be
+         * removed.
+         */
         RESTORED,
-        /** A pod of the worker has begun, or the worker was released. */
+        /** The maintenance of one of the worker's pods has begun, or the worker was released. */
         CLOSED,
         /** Somebody has uncordoned the worker. */
         UNCORDONED,
@@ -51,9 +58,12 @@ public record ProgressRecord(
 
     /** The facts that have a value. */
     public enum Text {
-        /** The name of the snapshot to restore from. It shows that somebody has deleted that snapshot. */
+        /**
+         * The name of the snapshot to restore from. With this name, the operator notices if somebody deletes the
+         * snapshot.
+         */
         SNAPSHOT,
-        /** When the pod was closed. */
+        /** When the pod went into maintenance. */
         SINCE,
         /** When the node was first seen without slots. */
         SLOTLESS,
@@ -61,7 +71,10 @@ public record ProgressRecord(
         PROMOTED,
         /** The pods of the worker that have no NodeMaintenance yet, separated by commas. */
         PENDING,
-        /** Where the pod ran last. Only an earlier version needs it, which did not note the worker of a joined request. */
+        /**
+         * The worker on which the pod last ran. It is needed only for maintenances that an earlier version began. That
+         * version did not record the worker of a request that shared another request's snapshot.
+         */
         LAST_WORKER
     }
 
@@ -70,12 +83,12 @@ public record ProgressRecord(
         texts = Map.copyOf(texts);
     }
 
-    /** Returns the facts that hold. */
+    /** Returns the facts that are mapped to true. */
     public static Set<Fact> holding(Map<Fact, Boolean> answers) {
         return answers.keySet().stream().filter(answers::get).collect(Collectors.toSet());
     }
 
-    /** Returns the texts that exist. */
+    /** Returns the entries whose value is present and not empty. */
     public static Map<Text, String> present(Map<Text, Optional<String>> values) {
         Map<Text, String> texts = new EnumMap<>(Text.class);
         values.forEach((name, value) -> value.filter(text -> !text.isEmpty()).ifPresent(text -> texts.put(name, text)));

@@ -15,14 +15,17 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The text of a {@link ProgressRecord}: {@code UID TIME GENERATION STAGE}, and then each fact as {@code NAME} or {@code NAME=VALUE}. */
+/**
+ * Converts a {@link ProgressRecord} to and from the text of its annotation. The text is {@code UID TIME GENERATION
+ * STAGE}, followed by each fact as {@code NAME} or {@code NAME=VALUE}.
+ */
 public final class ProgressText {
 
     private static final Logger LOG = LoggerFactory.getLogger(ProgressText.class);
     private static final String STALLED_BY = "STALLED_BY";
     private static final int HEAD = 4;
 
-    /** @param time when it was written */
+    /** @param time when the record was written */
     record Stored(ProgressRecord progress, String time) {}
 
     private ProgressText() {}
@@ -43,7 +46,10 @@ public final class ProgressText {
                 .collect(Collectors.joining(" "));
     }
 
-    /** A copy of a resource, as from a backup, has another UID and has done nothing. */
+    /**
+     * Reads the record, unless it was written for another UID. A copy of a resource, for example from a backup,
+     * inherits the annotation but has not made the recorded progress.
+     */
     static Optional<Stored> read(NodeMaintenance m) {
         try {
             return Intent.annotation(m, NodeMaintenance.PROGRESS)

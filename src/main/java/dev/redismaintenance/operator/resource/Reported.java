@@ -16,14 +16,19 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Reads single facts from the status of a NodeMaintenance, for reports. Decisions read the record of its progress instead. */
+/**
+ * Reads single facts from the status of a NodeMaintenance, for reports. Decisions read the {@link ProgressRecord}
+ * instead.
+ */
 public final class Reported {
     private static final Map<String, Reason> REASONS =
             Stream.of(Reason.values()).collect(Collectors.toUnmodifiableMap(Reason::name, reason -> reason));
 
     private Reported() {}
 
-    /** Returns the resource as it is with another status. Both share their metadata and spec. */
+    /**
+     * Returns a copy of the resource with another status. The copy shares the metadata and the spec with the original.
+     */
     public static NodeMaintenance with(NodeMaintenance m, NodeMaintenanceStatus status) {
         NodeMaintenance other = new NodeMaintenance();
         other.setMetadata(m.getMetadata());
@@ -32,7 +37,10 @@ public final class Reported {
         return other;
     }
 
-    /** Returns whether the operator has written a status. The API server gives each new resource one with the generation -1. */
+    /**
+     * Returns whether the operator has written a status. The API server gives each new resource a default status whose
+     * {@code observedGeneration} is -1.
+     */
     public static boolean exists(NodeMaintenance m) {
         return m.getStatus() != null && !Long.valueOf(-1).equals(m.getStatus().getObservedGeneration());
     }
@@ -57,8 +65,9 @@ public final class Reported {
     }
 
     /**
-     * Returns the last worker of a pod that runs nowhere, for a maintenance with neither an owner nor a snapshot of its own. Only the
-     * status of such a maintenance records which worker it releases.
+     * Returns the worker that the status names for a pod that is not scheduled at present. This applies only to a
+     * maintenance that has no owner and shares the snapshot of another maintenance. Nothing but the status records
+     * which worker such a maintenance releases.
      */
     public static Optional<String> lastWorker(NodeMaintenance m, Optional<PodFacts> pod) {
         boolean sharesSnapshot = restoresFrom(m)
@@ -73,7 +82,7 @@ public final class Reported {
         return m.getStatus().getNodes().stream().findFirst().map(NodeStatus::getKubernetesNode);
     }
 
-    /** Returns whether the status says since when the Kubernetes Node or the pod is closed. */
+    /** Returns whether the status says since when the worker or the pod has been in maintenance. */
     public static boolean closed(NodeMaintenance m) {
         return Optional.ofNullable(m.getStatus())
                 .map(NodeMaintenanceStatus::getSince)

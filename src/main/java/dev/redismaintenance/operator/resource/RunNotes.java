@@ -7,7 +7,10 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Stores the run in which a maintenance has last seen its server, in the form {@code NODE_ID/RUN_ID/STANDING}. */
+/**
+ * Stores in an annotation which server process a maintenance has last seen in its pod. The value has the form
+ * {@code NODE_ID/RUN_ID/STANDING}.
+ */
 public final class RunNotes {
     public static final String ANNOTATION = "redis-maintenance.dev/server-run";
 

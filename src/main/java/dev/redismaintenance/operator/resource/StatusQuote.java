@@ -5,19 +5,24 @@ import dev.redismaintenance.api.ConditionType;
 import dev.redismaintenance.api.NodeMaintenance;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 
-/** Passes the status of a NodeMaintenance on as it is, for classes that must not read it. */
+/**
+ * Passes on the status of a NodeMaintenance unchanged. Classes that make decisions must not read a status, so they use
+ * this class to quote or copy it.
+ */
 public final class StatusQuote {
 
     private StatusQuote() {}
 
-    /** Returns the message of {@code Ready}, for the message of the worker's maintenance. */
+    /**
+     * Returns the message of the condition {@code Ready} of a pod's maintenance, which the worker's maintenance quotes.
+     */
     public static String message(NodeMaintenance pod) {
         return ConditionList.find(pod, ConditionType.Ready)
                 .map(Condition::getMessage)
                 .orElse("its maintenance starts");
     }
 
-    /** Returns a copy with metadata of its own. It shares the spec and the status. */
+    /** Returns a copy whose metadata may be modified. The copy shares the spec and the status with the original. */
     static NodeMaintenance copy(NodeMaintenance m) {
         NodeMaintenance copy = Reported.with(m, m.getStatus());
         copy.setMetadata(new ObjectMetaBuilder(m.getMetadata()).build());

@@ -15,10 +15,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Stores {@link ShardSubscribers} in an annotation of the NodeMaintenance, so that another process can close them after a failover.
+ * Stores {@link ShardSubscribers} in an annotation of the NodeMaintenance, so that another operator process can close
+ * their connections after a failover.
  *
- * <p>Each line has the node ID, the run ID, the digest of the shard, and the connections. A connection is the distance of its ID from the
- * one before, followed by {@code x} and the number of its channels unless that is 1.
+ * <p>Each line has the node ID, the run ID, the digest of the shard, and the connections. Each connection is written as
+ * the difference between its client ID and the previous client ID. If the connection has more than one channel,
+ * {@code x} and the number of channels follow.
  */
 public final class SubscriberNotes {
     public static final String ANNOTATION = "redis-maintenance.dev/shard-subscribers";
