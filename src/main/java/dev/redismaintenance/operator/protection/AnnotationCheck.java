@@ -20,14 +20,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Warns of annotations that have no effect: their value is wrong, or automatic maintenance is off. Without automatic maintenance the
- * operator may not watch StatefulSets, so it reads those of server pods by name, slowly. One thread calls it.
+ * Warns of opt-in annotations that have no effect, because their value is wrong or automatic maintenance is off.
+ * Without automatic maintenance, the operator has no permission to watch StatefulSets. It then reads the StatefulSets
+ * of the server pods by name, one per tick. Only one thread calls this class.
  */
 public final class AnnotationCheck {
     private static final Logger LOG = LoggerFactory.getLogger(AnnotationCheck.class);
     private static final Duration PERIOD = Duration.ofMinutes(1);
 
-    /** Kubernetes deletes an event after an hour by default. A missing permission is tried again just as seldom. */
+    /**
+     * A warning is repeated after this time, because Kubernetes deletes an event after an hour by default. A read that
+     * has failed for a missing permission is retried after the same time.
+     */
     private static final Duration REPETITION = Duration.ofHours(1);
 
     private final Kubernetes kubernetes;
@@ -49,7 +53,8 @@ public final class AnnotationCheck {
     }
 
     /**
-     * A tick reads at most one StatefulSet from the API server. In automatic mode, it checks every workload in the cache.
+     * Checks the workloads that are due. With automatic maintenance, a tick checks every workload, because all are in
+     * the cache. Otherwise a tick reads at most one StatefulSet from the API server.
      *
      * @param servers the cached pods, by namespace
      */
@@ -114,7 +119,11 @@ public final class AnnotationCheck {
         };
     }
 
-    /** Both answers come from caches in automatic mode. Without that mode, no annotation has an effect anyway. */
+    /**
+     * Returns whether the workload has the placement annotation without having opted in. This is checked only with
+     * automatic maintenance, where both lookups use caches. Without automatic maintenance, no annotation has an effect
+     * anyway.
+     */
     private boolean hasOnlyPlacement(Key key, PodFacts pod) throws KubernetesException {
         return automatic
                 && kubernetes

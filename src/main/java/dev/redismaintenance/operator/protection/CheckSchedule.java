@@ -9,21 +9,36 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
-/** Decides when one cluster is checked: at once if it is new, soon after a change, and otherwise by the age of its verdict. */
+/**
+ * Decides when the ProtectedCluster of one cluster is checked. A new cluster is checked at once, and a changed cluster
+ * soon after the change. Otherwise a check is due when the last result has reached a certain age.
+ */
 final class CheckSchedule {
-    /** A verdict is at most five minutes old. The rest is for the spread, the queue and the check itself. */
+    /**
+     * The status should never be older than five minutes. This period leaves the rest of that time for the offset
+     * between clusters, the wait in the queue, and the check itself.
+     */
     static final Duration PERIOD = Duration.ofSeconds(210);
 
-    /** Nothing reports the fix of a server or of the network. Somebody is likely to work on it while the verdict is new. */
+    /**
+     * A cluster with a new problem is checked this often, because somebody is likely to be working on the problem. No
+     * Kubernetes event tells the operator that a server or the network was fixed.
+     */
     static final Duration NEW_PROBLEM_PERIOD = Duration.ofSeconds(30);
 
-    /** Nothing reports the end of a repair's last copy either. */
+    /**
+     * A cluster with a problem and a recent repair step is checked this often. No Kubernetes event tells the operator
+     * that the repair's last full synchronization has finished.
+     */
     private static final Duration REPAIR_PERIOD = Duration.ofSeconds(10);
 
     private static final Duration NEW_PROBLEM = Duration.ofMinutes(10);
     private static final int SPREAD_SECONDS = 45;
 
-    /** Pods change several times within seconds, and a rolling update changes them all the time. */
+    /**
+     * After a change, the check waits until nothing has changed for this long, because pods change several times within
+     * seconds. A rolling update changes pods all the time, so {@link #LONGEST_DELAY} limits the wait.
+     */
     private static final Duration QUIET = Duration.ofSeconds(3);
 
     private static final Duration LONGEST_DELAY = Duration.ofSeconds(30);
@@ -42,7 +57,10 @@ final class CheckSchedule {
     private boolean inDoubt;
     private boolean hadReport;
 
-    /** A report without workloads gets a moment, in which its creator may write the first status. */
+    /**
+     * The first check is due at once. A ProtectedCluster without workloads and without a status waits, because the
+     * operator pod that has created it may be about to write the first status.
+     */
     CheckSchedule(String name, WorkloadGroup group, Instant now) {
         this.spread = Duration.ofSeconds(Math.floorMod(name.hashCode(), SPREAD_SECONDS));
         this.firstSeen = now;
@@ -54,7 +72,10 @@ final class CheckSchedule {
                 Optional.of(group.workloads().isEmpty() && group.status().isEmpty() ? now.plus(LONGEST_DELAY) : now);
     }
 
-    /** Returns whether a check is due. The caller then has to report its end. */
+    /**
+     * Returns whether a check is due, and marks that check as running. The caller must then call {@link #ended} or
+     * {@link #failed}.
+     */
     synchronized boolean starts(WorkloadGroup group, Instant now) {
         if (!group.watched().equals(seen)
                 || !group.repair().equals(repair)
@@ -78,9 +99,14 @@ final class CheckSchedule {
         uncheckedSince = uncheckedSince.or(() -> Optional.of(now));
     }
 
-    /** The operator pod that has checked last goes first, and its check counts for the other one too. */
+    /**
+     * Returns whether this operator pod should check now. A check by the other operator pod counts here too. If the
+     * other pod has made the last check, this pod waits a little longer, so that the other pod also makes the next
+     * check.
+     */
     private boolean isDue(WorkloadGroup group, Instant now) {
-        // a clock that is far ahead would suspend the checks
+        // A time far in the future is ignored. Otherwise a wrong clock in the other operator pod would suspend the
+        // checks.
         Optional<Instant> byOtherPod = group.status()
                 .map(status -> time(status.checkedAt()))
                 .filter(at -> at.isAfter(lastCheck) && at.isBefore(now.plus(LONGEST_DELAY)));
@@ -101,7 +127,10 @@ final class CheckSchedule {
         return outdated || passed(byOtherPod.orElse(lastCheck), period, turn);
     }
 
-    /** Servers without a report may be about to form their cluster. */
+    /**
+     * Returns whether a condition has recently begun to need attention. A new workload without a status counts too,
+     * because its servers may be about to form their cluster.
+     */
     private boolean hasNewProblem(WorkloadGroup group, Instant now) {
         return group.status()
                 .map(status -> status.conditions().stream()
@@ -110,7 +139,7 @@ final class CheckSchedule {
                 .orElse(!passed(firstSeen, NEW_PROBLEM, now));
     }
 
-    /** Returns whether the verdict may stand a little longer. */
+    /** Returns whether the status is recent enough for the next check to be postponed. */
     static boolean isRecent(WorkloadGroup group, Instant now) {
         return group.status()
                 .filter(status -> !passed(time(status.checkedAt()), PERIOD, now))

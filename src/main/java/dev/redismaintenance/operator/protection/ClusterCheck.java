@@ -37,8 +37,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks one cluster and writes its ProtectedCluster. It changes nothing else, so it needs neither the Lease nor a pass of the cluster.
- * Every operator pod may run it: a write names the version that it replaces.
+ * Checks one cluster and writes its ProtectedCluster. The check changes nothing else, so it needs no Lease and runs
+ * outside the cluster's pass. All operator pods may run the check concurrently, because each write names the
+ * resourceVersion that it replaces.
  */
 public record ClusterCheck(
         Kubernetes kubernetes, ProtectionApi api, DrainPreview preview, DrainSettings settings, Clock clock) {
@@ -47,20 +48,28 @@ public record ClusterCheck(
     /** How a check has ended. */
     enum Result {
         DONE,
-        /** Pods are leaving or returning. A check would be outdated at once, and would slow the drain down. */
+        /**
+         * The check was skipped because pods are being evicted or returning to service. Its result would be outdated at
+         * once, and its queries would slow the drain down.
+         */
         POSTPONED,
-        /** Nothing holds the pods, which is new and not reported yet. The answering operator pod may not have seen the annotation. */
+        /**
+         * The check has newly found that nothing holds the pods, and has not reported this yet. A second check has to
+         * confirm the finding, because the operator pod that answered the webhook call may not have seen the annotation
+         * yet.
+         */
         IN_DOUBT
     }
 
     /**
-     * @param confirming whether an earlier check was in doubt
-     * @param mayWait whether the last verdict may stand a little longer
+     * @param confirming whether this check is to confirm an earlier check that ended {@link Result#IN_DOUBT}
+     * @param mayWait whether the status is recent enough for this check to be postponed
      */
     Result run(String namespace, WorkloadGroup scheduled, boolean confirming, boolean mayWait, RoleMonitor roles)
             throws KubernetesException {
         if (scheduled.workloads().isEmpty()) {
-            // the report has the record of a swap, which the pass ends first
+            // The ProtectedCluster stores the record of an unfinished swap of replicas, so it must stay until the
+            // cluster's pass has ended that swap.
             if (scheduled.repair().change().isPresent()) {
                 return Result.POSTPONED;
             }
@@ -114,7 +123,11 @@ public record ClusterCheck(
                 .toList();
     }
 
-    /** The report stays while the pods run and nothing says false, because the alert needs it. */
+    /**
+     * Handles a ProtectedCluster whose workloads are no longer opted in. If the annotation was merely removed and the
+     * pods still run, the ProtectedCluster stays, because the alert needs it. It is deleted once the pods are gone or
+     * the annotation is set to false.
+     */
     private void endProtection(String namespace, StoredReport report, List<OptedInWorkload> former)
             throws KubernetesException {
         if (former.isEmpty()) {
@@ -183,7 +196,10 @@ public record ClusterCheck(
         return survey.look(namespace, request, busy, answers, clock.instant()).situation();
     }
 
-    /** Returns whether a maintenance takes steps on one of these pods, or a released one is about to go. It reads only caches. */
+    /**
+     * Returns whether a maintenance is taking steps on one of these pods, or a released pod is about to stop. This
+     * method reads only caches.
+     */
     private boolean isChanging(String namespace, List<PodFacts> pods) throws KubernetesException {
         Set<String> names = pods.stream().map(PodFacts::name).collect(Collectors.toSet());
         Set<String> workers =
@@ -198,7 +214,10 @@ public record ClusterCheck(
                 .anyMatch(stage -> !stage.settled() || (restarting && stage.servesNothing()));
     }
 
-    /** Roles are temporary during a maintenance. A pod that is being recreated has no mark, but its maintenance has a snapshot. */
+    /**
+     * Returns a pod of the cluster that is in maintenance. The cluster is not judged meanwhile, because its roles are
+     * temporary. The NodeMaintenances are read too, because a pod that is being recreated lacks the maintenance label.
+     */
     private Optional<String> inMaintenance(String namespace, List<PodFacts> own, ClusterView view)
             throws KubernetesException {
         List<PodFacts> pods = Stream.concat(own.stream(), view.pods()).toList();
@@ -213,7 +232,10 @@ public record ClusterCheck(
                 .min(Comparator.naturalOrder());
     }
 
-    /** A report without workloads is taken over. An operator pod may have stopped between its creation and its first status. */
+    /**
+     * Creates the ProtectedCluster, or reuses an existing ProtectedCluster of that name that lists no workloads. An
+     * operator pod may have stopped after it created that resource and before it wrote the first status.
+     */
     private StoredReport create(String namespace, String name, List<WorkloadGroup> all) throws KubernetesException {
         Optional<StoredReport> unused = all.stream()
                 .flatMap(group -> group.report().stream())
@@ -222,7 +244,10 @@ public record ClusterCheck(
         return unused.isPresent() ? unused.get() : api.create(namespace, name);
     }
 
-    /** The warnings follow the write, so that only the operator pod whose write has succeeded publishes them. */
+    /**
+     * Writes the status, and then publishes the warnings. With this order, only the operator pod whose write has
+     * succeeded publishes the warnings.
+     */
     private void store(
             String namespace, StoredReport report, ProtectedClusterStatus status, List<OptedInWorkload> workloads)
             throws KubernetesException {
@@ -236,10 +261,10 @@ public record ClusterCheck(
     }
 
     private void publish(String namespace, List<OptedInWorkload> workloads, Kubernetes.Event warning) {
-        boolean onlyHeirs = warning.reason().equals(EventReason.AnnotationMissing.name());
+        boolean onlyInherited = warning.reason().equals(EventReason.AnnotationMissing.name());
         try {
             for (OptedInWorkload workload : workloads) {
-                if (!workload.pods().isEmpty() && (workload.inherited() || !onlyHeirs)) {
+                if (!workload.pods().isEmpty() && (workload.inherited() || !onlyInherited)) {
                     kubernetes.controllerEvent(namespace, workload.pods().get(0), warning);
                 }
             }

@@ -8,11 +8,12 @@ import dev.redismaintenance.kubernetes.ProtectionApi;
 import dev.redismaintenance.operator.drains.DrainSettings;
 import java.util.List;
 
-/** Finds out with dry-run evictions whether anything holds the pods of a cluster. */
+/** Uses dry-run evictions to find out whether the webhook or the closed budget really holds the pods of a cluster. */
 record HoldProbe(ProtectionApi api, DrainSettings settings) {
     Judgement of(String namespace, List<OptedInWorkload> workloads) throws KubernetesException {
         boolean webhook = settings.webhookIn(namespace).isPresent();
-        // the webhook cannot select by the labels of a pod, but a budget can
+        // One pod per workload is enough to test the webhook, which cannot select pods by their labels. A budget does
+        // select by labels, so every ready pod is tested.
         List<PodFacts> pods = workloads.stream()
                 .flatMap(workload -> workload.pods().stream()
                         .filter(pod -> isHoldable(pod) && (webhook || pod.ready()))
@@ -39,7 +40,10 @@ record HoldProbe(ProtectionApi api, DrainSettings settings) {
                 && pod.mark().isEmpty();
     }
 
-    /** A closed budget is no substitute where the webhook is on, because a cordon alone starts no maintenance there. */
+    /**
+     * Explains why the pod is not held as expected. Where the webhook is enabled, a closed budget does not count as
+     * protection. A cordon alone starts no maintenance there, so the budget would block the drain for ever.
+     */
     private Judgement notHeld(String namespace, PodFacts pod, EvictionProbe probe) throws KubernetesException {
         if (probe.answer() == EvictionProbe.Answer.UNCLEAR) {
             return Judgement.ofFailure(

@@ -3,13 +3,16 @@ package dev.redismaintenance.operator.protection;
 import dev.redismaintenance.api.ConditionStatus;
 import java.util.Optional;
 
-/** What a check has found for one condition. */
+/** The status, reason and message that a check has found for one condition of a ProtectedCluster. */
 record Judgement(ConditionStatus status, String reason, String message) {
     static Judgement of(ProtectionReason reason, String... details) {
         return new Judgement(reason.status(), reason.name(), reason.message(details));
     }
 
-    /** Puts a sentence first, because a message may end with a command. */
+    /**
+     * Adds a sentence at the start of the message. The sentence is not appended, because the message may end with a
+     * shell command.
+     */
     Judgement precededBy(Optional<String> sentence) {
         return sentence.map(text -> new Judgement(status, reason, text + " " + message))
                 .orElse(this);

@@ -26,16 +26,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reports the protected primaries and last copies that stop although nothing has released them: somebody has deleted the pod, the webhook
- * was not called, the server has crashed, or its worker has failed. The remaining servers tell which role it had ({@link UnpreparedStop}).
+ * Reports a protected primary, or the last copy of a shard, that has stopped without being released. That happens when
+ * somebody deletes the pod, the webhook is not called, the server crashes, or the worker fails. The remaining servers
+ * tell which role the stopped pod had ({@link UnpreparedStop}).
  */
 public final class MissedHandovers {
     private static final Logger LOG = LoggerFactory.getLogger(MissedHandovers.class);
 
-    /** The deletion or scale-down of a StatefulSet can reach its cache later than that of its pods. */
+    /**
+     * A stop is reported only after this delay. The deletion or scale-down of a StatefulSet, which makes the stop
+     * intentional, can reach the operator's cache later than the deletion of the pods.
+     */
     static final Duration SETTLE = Duration.ofSeconds(2);
 
-    /** A pod that is gone for good is not remembered for ever. */
+    /** A reported pod is forgotten after this time, because the pod may never become ready again. */
     private static final Duration REMEMBERED = Duration.ofDays(1);
 
     private final ProtectedPods pods;
@@ -47,10 +51,13 @@ public final class MissedHandovers {
     private final Queue<Stop> stops = new ConcurrentLinkedQueue<>();
     private final Queue<Loss> losses = new ArrayDeque<>();
 
-    /** The pods that were reported and have not been ready since. A crash loop or a deletion after a crash is no second stop. */
+    /**
+     * The pods that were reported and have not been ready since. This keeps a crash loop, or a deletion after a crash,
+     * from being reported as another stop.
+     */
     private final Map<List<String>, Instant> reported = new ConcurrentHashMap<>();
 
-    /** @param ended its server's container has ended; otherwise the pod has only become unready */
+    /** @param ended true if the server's container has ended, and false if the pod has only become unready */
     private record Stop(String namespace, PodFacts pod, boolean ended, Instant at) {
         List<String> key() {
             return List.of(namespace, pod.name());
@@ -100,7 +107,10 @@ public final class MissedHandovers {
         }
     }
 
-    /** One thread calls it. It asks the servers at once, before an election hides the role, and reports when the caches have settled. */
+    /**
+     * Processes the recorded stops. It queries the servers at once, before an election hides the role that the stopped
+     * pod had. It publishes the warning only after {@link #SETTLE}. Only one thread calls this method.
+     */
     public void report() {
         Instant now = clock.instant();
         reported.values().removeIf(at -> at.plus(REMEMBERED).isBefore(now));
@@ -108,7 +118,7 @@ public final class MissedHandovers {
         for (int waiting = stops.size(); waiting > 0; waiting--) {
             Stop stop = stops.remove();
             if (!reported.containsKey(stop.key()) && pods.wouldHold(stop.namespace(), stop.pod())) {
-                look(stop, answers).ifPresent(role -> {
+                roleToReport(stop, answers).ifPresent(role -> {
                     reported.put(stop.key(), now);
                     losses.add(new Loss(stop, role));
                 });
@@ -116,7 +126,7 @@ public final class MissedHandovers {
         }
         while (!losses.isEmpty() && !losses.element().stop().at().plus(SETTLE).isAfter(now)) {
             Loss loss = losses.remove();
-            if (!isDeleted(loss.stop())) {
+            if (!isWorkloadRemoved(loss.stop())) {
                 publish(loss.stop(), loss.role());
             }
         }
@@ -133,8 +143,8 @@ public final class MissedHandovers {
                 .findFirst();
     }
 
-    /** Returns empty if the stop is no reason to wake anybody. */
-    private Optional<UnpreparedStop> look(Stop stop, ServerAnswers answers) {
+    /** Returns the role that the stopped pod had, or empty if the stop deserves no alert. */
+    private Optional<UnpreparedStop> roleToReport(Stop stop, ServerAnswers answers) {
         Optional<WorkloadGroup> group = group(stop);
         Optional<ProtectedClusterStatus> status = group.flatMap(WorkloadGroup::status);
         boolean spare = stop.pod().mark().isPresent()
@@ -161,8 +171,12 @@ public final class MissedHandovers {
                 .filter(found -> !noCluster && found != UnpreparedStop.STILL_RUNS && found != UnpreparedStop.HARMLESS);
     }
 
-    /** Only StatefulSets are watched. Pods of other controllers count as deleted if none of their cluster is left. */
-    private boolean isDeleted(Stop stop) {
+    /**
+     * Returns whether the pod has stopped because its workload or namespace was deleted or scaled down. The operator
+     * watches no controllers other than StatefulSets. The workload of any other pod counts as deleted if all pods of
+     * its cluster are gone or terminating.
+     */
+    private boolean isWorkloadRemoved(Stop stop) {
         boolean noneLeft = stop.pod().reach().statefulSet().isEmpty()
                 && group(stop).stream().flatMap(group -> group.pods().stream()).allMatch(PodFacts::terminating);
         try {
@@ -193,7 +207,7 @@ public final class MissedHandovers {
                         + "or the webhook did not answer: see kubectl get protectedclusters.";
         counter.run();
         LOG.warn("{}: {}{}", stop.namespace(), what, cause);
-        // both operator pods publish the same event, which the API server keeps once
+        // Both operator pods derive the same event from this value, so the API server stores the event only once.
         String occasion =
                 pod.uid() + pod.reach().started().map(Instant::toString).orElse("");
         try {

@@ -6,11 +6,17 @@ import dev.redismaintenance.kubernetes.ManagingOperator;
 import java.util.List;
 import java.util.Optional;
 
-/** Names what the chart or operator of a cluster does that changes no verdict, but that its owner has to know. These are pure functions. */
+/**
+ * Builds warnings about the behaviour of the Helm chart or the Redis operator that runs a cluster. The warnings change
+ * no condition's status, but the cluster's owner has to know them. These are pure functions.
+ */
 final class PeerCaveats {
     private PeerCaveats() {}
 
-    /** The drain itself ends, because a pending pod delays only the start of the others. */
+    /**
+     * Returns a warning if each pod waits at its start for the DNS names of all other pods. The cluster still counts as
+     * drainable, because a pending pod delays only the start of other pods and not the drain itself.
+     */
     static Optional<String> ofDrains(List<PodFacts> pods) {
         return Optional.of(
                         "Each pod waits at its start for the DNS names of all others, so a pending pod keeps a restarted one from"
@@ -19,7 +25,11 @@ final class PeerCaveats {
                         pods.stream().anyMatch(pod -> pod.reach().container().awaitsPeers()));
     }
 
-    /** OT-CONTAINER-KIT repairs nothing while the cluster has another number of nodes than its resource ({@code CheckRedisNodeCount}). */
+    /**
+     * Returns a warning if the cluster has spare nodes that its Redis operator does not expect. The operator of
+     * OT-CONTAINER-KIT repairs nothing while the number of nodes differs from the number in its own resource
+     * ({@code CheckRedisNodeCount}).
+     */
     static Optional<String> ofSpares(List<String> spares, Optional<ManagingOperator> manager) {
         return manager.filter(known -> known.refillsPrimaries() && !spares.isEmpty())
                 .map(known -> "The operator that manages " + known.name()

@@ -25,11 +25,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/** Keeps a ProtectedCluster for each cluster that has opted in, by a {@link ClusterCheck} whenever one is due. One thread calls it. */
+/**
+ * Maintains a ProtectedCluster for each cluster that has opted in, by starting a {@link ClusterCheck} whenever a check
+ * is due. Only one thread calls this class.
+ */
 public final class ProtectionMonitor {
     private static final Logger LOG = LoggerFactory.getLogger(ProtectionMonitor.class);
 
-    /** After an installation, the webhook is unreachable until a pod of the operator is ready and in its Service. */
+    /**
+     * For this time after its start, the operator does not report that nothing holds the pods. After an installation,
+     * the webhook is unreachable until an operator pod is ready and is an endpoint of the webhook's Service.
+     */
     static final Duration WEBHOOK_START = Duration.ofSeconds(30);
 
     private static final Map<String, Metric> METRICS = Map.of(
@@ -47,19 +53,19 @@ public final class ProtectionMonitor {
     private final BiConsumer<String, List<PodFacts>> repairs;
     private final Map<Key, RoleMonitor> roles = new HashMap<>();
 
-    /** The version of each report for which a pass was asked. */
-    private final Map<Key, String> passed = new HashMap<>();
+    /** For each ProtectedCluster, the resourceVersion for which a repair pass was last requested. */
+    private final Map<Key, String> repairRequestedFor = new HashMap<>();
 
     private final Map<Key, CheckSchedule> schedules = new HashMap<>();
 
-    /** A missing permission concerns many clusters alike, and is logged once. */
+    /** Whether a missing permission has been logged. It is logged only once, because it affects many clusters alike. */
     private final AtomicBoolean forbiddenLogged = new AtomicBoolean();
 
     private record Key(String namespace, String group) {}
 
     /**
-     * @param executor runs the checks side by side, so that a silent server delays no other cluster
-     * @param repairs asks for a pass that looks at the placement of these pods of a namespace
+     * @param executor runs the checks in parallel, so that a server that does not answer delays no other cluster
+     * @param repairs receives a namespace and pods, and requests a pass that examines the placement of those pods
      */
     public ProtectionMonitor(
             ClusterCheck check,
@@ -91,12 +97,12 @@ public final class ProtectionMonitor {
                 present.add(key);
                 if (!request.report()
                         .version()
-                        .equals(passed.put(key, request.report().version()))) {
+                        .equals(repairRequestedFor.put(key, request.report().version()))) {
                     repairs.accept(namespace, request.pods());
                 }
             }
         }
-        Stream.of(schedules, roles, passed).forEach(byKey -> byKey.keySet().retainAll(present));
+        Stream.of(schedules, roles, repairRequestedFor).forEach(byKey -> byKey.keySet().retainAll(present));
         metrics.accept(samples);
     }
 
@@ -116,7 +122,10 @@ public final class ProtectionMonitor {
         }
     }
 
-    /** The group is looked up again, because an earlier check in the queue may have joined it to another. */
+    /**
+     * Runs one check. The group is looked up again, because an earlier check in the queue may have merged the group
+     * with another group.
+     */
     private void run(Key key, CheckSchedule schedule, RoleMonitor monitor) {
         try {
             Optional<WorkloadGroup> group = check.groups(key.namespace()).stream()
@@ -135,7 +144,7 @@ public final class ProtectionMonitor {
             schedule.ended(result, check.clock().instant());
         } catch (KubernetesException e) {
             boolean first = schedule.failed(check.clock().instant());
-            LOG.atLevel(isNews(e, first) ? Level.WARN : Level.DEBUG)
+            LOG.atLevel(deservesWarning(e, first) ? Level.WARN : Level.DEBUG)
                     .log(
                             "the ProtectedCluster of {}/{} is not up to date: {}",
                             key.namespace(),
@@ -147,7 +156,7 @@ public final class ProtectionMonitor {
         }
     }
 
-    private boolean isNews(KubernetesException failure, boolean firstInARow) {
+    private boolean deservesWarning(KubernetesException failure, boolean firstInARow) {
         if (failure.conflict() || failure.namespaceEnds()) {
             return false;
         }

@@ -5,7 +5,10 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The reasons of a ProtectedCluster's conditions. A worker that cannot be drained has a {@link Reason} of its maintenance instead. */
+/**
+ * The reasons of a ProtectedCluster's conditions. If a worker cannot be drained, the condition has the {@link Reason}
+ * that the worker's maintenance would report instead.
+ */
 public enum ProtectionReason {
     // Protected
     HeldByWebhook(
@@ -104,7 +107,7 @@ public enum ProtectionReason {
     ClusterUnread(
             ConditionStatus.Unknown, "No server of a cluster with slots has answered.", "See the condition Drainable.");
 
-    /** The constants of an enum cannot use its own. */
+    /** Holds shared texts, because the arguments of enum constants cannot refer to static fields of the same enum. */
     private static final class Fix {
         static final String OF_PLACEMENT =
                 "Set the annotation redis-maintenance.dev/placement=repair, or run the commands in the message.";

@@ -41,7 +41,10 @@ record ProtectionStatus(Optional<ProtectedClusterStatus> before, Instant now) {
     static final String RESILIENT = "Resilient";
     static final int MOST_WORKERS = 10;
 
-    /** Servers agree within seconds after a change. A wait that lasts longer holds a drain like a refusal. */
+    /**
+     * A problem that may be temporary makes a condition False only after it has lasted this long. Servers agree within
+     * seconds after a change, so a longer wait blocks a drain just as a refusal does.
+     */
     static final Duration PASSING_WAIT = Duration.ofSeconds(25);
 
     private static final Set<Reason> NEVER_CERTAIN =
@@ -53,10 +56,11 @@ record ProtectionStatus(Optional<ProtectedClusterStatus> before, Instant now) {
     /**
      * What one check has observed.
      *
-     * @param hold      whether anything holds the pods
-     * @param unchecked why there are no forecasts
-     * @param manager   the operator of the cluster, if that matters
-     * @param swapping  the repair has moved a replica, and has not ended that change
+     * @param hold whether the webhook or the closed budget holds the pods
+     * @param unchecked the reason if no drains were forecast
+     * @param manager the Redis operator that manages the cluster. It is looked up only if it affects the result
+     * @param swapping whether the placement repair has moved a replica to another shard and has not finished that
+     *     change
      */
     record Findings(
             List<OptedInWorkload> workloads,
@@ -68,7 +72,10 @@ record ProtectionStatus(Optional<ProtectedClusterStatus> before, Instant now) {
             Optional<ProtectedClusterStatus.Repair> repair,
             boolean swapping) {
 
-        /** A full copy ends by itself, however long it takes. */
+        /**
+         * Returns whether a server is loading data or synchronizing. This needs no person's help, however long it
+         * takes.
+         */
         boolean isCopying() {
             return view.reports()
                     .anyMatch(r -> r.loading()
@@ -76,7 +83,10 @@ record ProtectionStatus(Optional<ProtectedClusterStatus> before, Instant now) {
                             || !r.replication().replicas().stream().allMatch(ReplicaLink::online));
         }
 
-        /** Nothing in such a cluster changes by itself, so only a person can end the refusal of a safety check. */
+        /**
+         * Returns whether the cluster is healthy and stable. Nothing in such a cluster changes by itself, so a safety
+         * check that refuses now will refuse until a person acts.
+         */
         boolean isAtRest() {
             return view.agreed()
                     && view.openSlots().isEmpty()
@@ -110,7 +120,7 @@ record ProtectionStatus(Optional<ProtectedClusterStatus> before, Instant now) {
     ProtectedClusterStatus of(Findings found) {
         List<Worker> workers = found.forecasts().stream()
                 .map(forecast -> found.manager()
-                        .map(manager -> besideOperator(forecast, manager))
+                        .map(manager -> withManagingOperator(forecast, manager))
                         .orElse(forecast))
                 .filter(forecast -> forecast.isHeld() || forecast.outcome() == DrainForecast.Outcome.COPIES)
                 .sorted(Comparator.comparing(DrainForecast::outcome).thenComparing(DrainForecast::worker))
@@ -157,7 +167,10 @@ record ProtectionStatus(Optional<ProtectedClusterStatus> before, Instant now) {
                 null);
     }
 
-    /** A primary that has failed has no slots either, so a node that does not answer stays what it was. */
+    /**
+     * Returns the pods that run an empty primary. A node that does not answer is listed only if the last status listed
+     * it, because a failed primary also has no slots once its replica has taken over.
+     */
     private List<String> spares(ClusterView view) {
         List<String> earlier = before.map(ProtectedClusterStatus::spares).orElse(List.of());
         return view.all().stream()
@@ -167,8 +180,12 @@ record ProtectionStatus(Optional<ProtectedClusterStatus> before, Instant now) {
                 .toList();
     }
 
-    /** A drain ends if its pod is evicted before the other operator notices (measured), so the verdict stays open. */
-    private static DrainForecast besideOperator(DrainForecast forecast, ManagingOperator manager) {
+    /**
+     * Adds a warning to the forecast if the cluster's Redis operator may move the migrated slots back. Whether the
+     * worker is drainable then stays unknown, because the drain succeeds if the pod is evicted before that operator
+     * notices (measured).
+     */
+    private static DrainForecast withManagingOperator(DrainForecast forecast, ManagingOperator manager) {
         boolean undone = forecast.reason() == Reason.MovingSlots && manager.refillsPrimaries();
         return undone
                 ? new DrainForecast(
@@ -182,7 +199,10 @@ record ProtectionStatus(Optional<ProtectedClusterStatus> before, Instant now) {
                 : forecast;
     }
 
-    /** The roles of a cluster that has just been formed are not final, so a first finding has to last. */
+    /**
+     * Judges the condition Resilient. A finding that may be temporary is Unknown at first, and becomes False only if it
+     * lasts. For example, the roles in a newly formed cluster are not final yet.
+     */
     private Judgement resilient(Findings found) {
         if (found.unchecked()
                 .filter(why -> why.reason().equals(ProtectionReason.MaintenanceRunning.name()))
@@ -207,8 +227,9 @@ record ProtectionStatus(Optional<ProtectedClusterStatus> before, Instant now) {
     }
 
     /**
-     * Returns whether the check before has found the same, long enough ago. A server that has started since is a new cause: in a loop of
-     * drains, each check met other servers whose new addresses had not spread yet (measured with 30 pods).
+     * Returns whether the condition is already False, or whether the previous check found the same reason at least
+     * {@link #PASSING_WAIT} ago. The same reason counts as a new problem if a server has started since that check. In a
+     * loop of drains, each check met different servers whose new addresses had not spread yet (measured with 30 pods).
      */
     private boolean lasts(String type, String reason, Findings found) {
         Optional<ClusterCondition> last = find(before, type);
@@ -248,7 +269,10 @@ record ProtectionStatus(Optional<ProtectedClusterStatus> before, Instant now) {
                 .orElseGet(() -> withDeployments(found));
     }
 
-    /** The controller of a ReplicaSet deletes pods without asking the webhook. */
+    /**
+     * Adds a caveat if pods belong to a Deployment. The webhook does not hold the updates of a Deployment, because the
+     * ReplicaSet controller deletes pods instead of evicting them.
+     */
     private static Judgement withDeployments(Findings found) {
         boolean deployment = found.ownPods().stream()
                 .flatMap(pod -> pod.reach().controller().stream())
@@ -316,7 +340,10 @@ record ProtectionStatus(Optional<ProtectedClusterStatus> before, Instant now) {
                 : ConditionStatus.Unknown;
     }
 
-    /** Refusals quote amounts of memory, which differ a little at each check. */
+    /**
+     * Returns whether two messages are equal apart from small differences in their numbers. Refusals quote amounts of
+     * memory, which differ a little at each check.
+     */
     static boolean saysTheSame(String one, String other) {
         List<Double> these = amounts(one);
         List<Double> those = amounts(other);
@@ -329,7 +356,10 @@ record ProtectionStatus(Optional<ProtectedClusterStatus> before, Instant now) {
                         .allMatch(i -> Math.abs(these.get(i) - those.get(i)) <= these.get(i) * SAME_AMOUNT);
     }
 
-    /** A number in a command has to be exact. */
+    /**
+     * Returns the message from its first kubectl command on. That part is compared exactly, because a number in a
+     * command must not be outdated.
+     */
     private static String commands(String text) {
         return text.contains("kubectl") ? text.substring(text.indexOf("kubectl")) : "";
     }
@@ -357,7 +387,10 @@ record ProtectionStatus(Optional<ProtectedClusterStatus> before, Instant now) {
                 .findFirst();
     }
 
-    /** Returns a warning for each change for the worse. */
+    /**
+     * Returns a warning event for each condition that newly needs attention, and for a repair that newly needs a
+     * person.
+     */
     List<Kubernetes.Event> warnings(ProtectedClusterStatus after) {
         List<Kubernetes.Event> warnings = new ArrayList<>();
         for (ClusterCondition condition : after.conditions()) {

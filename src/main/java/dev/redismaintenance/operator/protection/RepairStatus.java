@@ -25,7 +25,7 @@ final class RepairStatus {
 
     private RepairStatus() {}
 
-    /** @param seen empty if the placement needs no repair, and none is under way */
+    /** @param seen the observed cluster, or empty if the placement needs no repair and no repair is under way */
     static Optional<Repair> of(RepairRequest request, Optional<RepairSituation> seen) {
         List<String> steps = seen.map(s -> new RepairPlanner(s).steps()).orElse(List.of());
         Optional<RepairDecision> invalid =
@@ -39,7 +39,11 @@ final class RepairStatus {
                         steps.size()));
     }
 
-    /** Only the pass knows for how long the cluster has rested, and only the pass forgets earlier steps. */
+    /**
+     * Returns the repair's decision for display. The time for which the cluster has been stable is taken as zero,
+     * because only the cluster's pass knows that time. Outdated attempts are left out here, because only the pass
+     * removes them from the stored record.
+     */
     private static RepairDecision decision(RepairSituation s) {
 
         return new RepairPlanner(new RepairSituation(
@@ -47,7 +51,7 @@ final class RepairStatus {
                 .decide();
     }
 
-    /** Returns whether the operator goes on without a person. */
+    /** Returns whether the operator will carry out the repair without a person's help. */
     static boolean proceeds(Repair repair) {
         return !repair.placement().equals(PlacementMode.KEEP.text())
                 && !repair.steps().isEmpty()

@@ -20,7 +20,10 @@ import java.util.stream.Collectors;
 final class Resilience {
     private Resilience() {}
 
-    /** After a failover, the others take the former primary for an empty one until it has told each of them of its new role. */
+    /**
+     * Returns the view with each former primary shown as the replica that it reports itself to be. After a failover,
+     * the other nodes list the former primary as an empty primary until it has told each of them its new role.
+     */
     static ClusterView withOwnRoles(ClusterView view) {
         ClusterView corrected = view;
         for (Member node : view.all()) {
@@ -40,7 +43,8 @@ final class Resilience {
 
     /**
      * @param manager the resource of another operator that manages the cluster
-     * @param repairs whether the operator takes the steps itself. Pasted commands would get in its way
+     * @param repairs whether this operator repairs the placement itself. The message then has no commands, because a
+     *     user who ran them would interfere with the repair
      */
     static Judgement of(ClusterView view, Optional<String> manager, boolean repairs) {
         if (view.blind() || view.voters().findAny().isEmpty()) {
@@ -56,7 +60,8 @@ final class Resilience {
         Optional<Judgement> misplaced = domains.stream()
                 .flatMap(domain -> placement(view, domain, manager, repairs).stream())
                 .findFirst();
-        // a node that is down may have no known worker, and the roles of a new cluster are not final
+        // A missing copy is reported before a bad placement, because the placement cannot be judged reliably then. The
+        // worker of a node that is down may be unknown, and the roles in a new cluster are not final.
         boolean lacks = primaryDown || hasRisk(working, domains);
         List<String> missing = view.all().stream()
                 .filter(m -> idle.contains(m.id()) && (m.voter() || m.role() == Role.REPLICA))

@@ -15,11 +15,14 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Notices a failover in one cluster, which changes nothing in Kubernetes. It asks one server for its {@code CLUSTER NODES}, and compares
- * the answer with that of the last check. Any thread may use it.
+ * Detects a failover in one cluster by polling, because a failover changes nothing in Kubernetes. It asks one server
+ * for {@code CLUSTER NODES}, and compares the answer with the answer at the last check. The class is thread-safe.
  */
 final class RoleMonitor {
-    /** A verdict follows a failover within 30 seconds. The rest is for the check, and for the turn of the other operator pod. */
+    /**
+     * The ProtectedCluster should show a failover within 30 seconds. This interval leaves the rest of that time for the
+     * check, and for waiting whether the other operator pod checks first.
+     */
     private static final Duration INTERVAL = Duration.ofSeconds(10);
 
     private record Roles(Endpoint server, Set<List<Object>> nodes) {}
@@ -30,7 +33,7 @@ final class RoleMonitor {
     private boolean asking;
     private Instant next;
 
-    /** @param spread tells the clusters apart, so that they are not all asked in the same second */
+    /** @param spread a number that differs between clusters, so that they are not all queried in the same second */
     RoleMonitor(Servers servers, Instant now, int spread) {
         this.servers = servers;
         this.next = now.plusSeconds(INTERVAL.toSeconds() + Math.floorMod(spread, INTERVAL.toSeconds()));
@@ -46,7 +49,7 @@ final class RoleMonitor {
                         roles(node.report().orElseThrow().rows())));
     }
 
-    /** Returns whether {@link #hasChanged} is due. The caller then has to call that. */
+    /** Returns whether a poll is due. If the result is true, the caller must call {@link #hasChanged}. */
     synchronized boolean starts(Instant now) {
         boolean due = !asking && !now.isBefore(next);
         if (due) {
@@ -56,7 +59,10 @@ final class RoleMonitor {
         return due;
     }
 
-    /** A process that has left all checks to the other operator pod has nothing to compare with, and asks for a check of its own. */
+    /**
+     * Polls the server, and returns whether the roles have changed. It also returns true if only the other operator pod
+     * has checked the cluster so far, because this process needs a check of its own to compare with.
+     */
     boolean hasChanged() {
         Optional<Roles> before = known();
         Optional<Roles> after = before;
@@ -68,7 +74,10 @@ final class RoleMonitor {
         return !after.equals(before) || !wasChecked();
     }
 
-    /** A server that does not answer lists no node, which is a change too. */
+    /**
+     * Returns the roles that the server lists. The set is empty if the server does not answer, which also counts as a
+     * change.
+     */
     private Set<List<Object>> ask(Endpoint server) {
         try {
             return roles(servers.rows(server));

@@ -22,11 +22,14 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The workloads that are known to form one cluster, with its report. A report remembers them, because servers that cannot be read do not
- * tell. All methods are pure functions.
+ * The workloads that are known to form one Redis cluster, together with their ProtectedCluster. The ProtectedCluster
+ * stores which workloads belong together, because the servers cannot tell this while they are unreadable. All methods
+ * are pure functions.
  *
- * @param workloads sorted by name
- * @param former    those of a report without workloads that have lost their annotation. A report without either is obsolete
+ * @param report the ProtectedCluster, if it exists
+ * @param workloads the workloads that have opted in, sorted by name
+ * @param former the listed workloads that have lost their annotation. This list is filled only if {@code workloads} is
+ *     empty. If both lists are empty, the ProtectedCluster is obsolete
  */
 record WorkloadGroup(Optional<StoredReport> report, List<OptedInWorkload> workloads, List<OptedInWorkload> former) {
 
@@ -34,7 +37,7 @@ record WorkloadGroup(Optional<StoredReport> report, List<OptedInWorkload> worklo
         this(report, workloads, List.of());
     }
 
-    /** @param all the former workloads of the namespace */
+    /** @param all the workloads of the namespace that have lost their annotation */
     WorkloadGroup withFormer(List<OptedInWorkload> all) {
         List<String> listed = report.stream()
                 .flatMap(one -> one.workloads().stream())
@@ -46,11 +49,14 @@ record WorkloadGroup(Optional<StoredReport> report, List<OptedInWorkload> worklo
                 all.stream().filter(one -> listed.contains(one.name())).toList());
     }
 
-    /** Returns what a new check is due for if it changes. */
+    /** Returns the workloads whose change triggers a new check. */
     List<OptedInWorkload> watched() {
         return workloads.isEmpty() ? former : workloads;
     }
-    /** Returns a group for each report, and one for each other workload. A workload in two reports belongs to the first. */
+    /**
+     * Returns a group for each ProtectedCluster, and a group for each workload that no ProtectedCluster lists. If two
+     * ProtectedClusters list a workload, the first of them gets the workload.
+     */
     static List<WorkloadGroup> of(List<OptedInWorkload> workloads, List<StoredReport> reports) {
         Map<String, OptedInWorkload> left = new TreeMap<>();
         workloads.forEach(workload -> left.put(workload.name(), workload));
@@ -68,7 +74,10 @@ record WorkloadGroup(Optional<StoredReport> report, List<OptedInWorkload> worklo
         return groups;
     }
 
-    /** Returns the name by which the group is scheduled. It stays the same when the group gets its report. */
+    /**
+     * Returns the key under which the group's checks are scheduled. The key stays the same when the group gets its
+     * ProtectedCluster.
+     */
     String key() {
         return workloads.isEmpty()
                 ? "/" + report.orElseThrow().name()
@@ -92,7 +101,8 @@ record WorkloadGroup(Optional<StoredReport> report, List<OptedInWorkload> worklo
     }
 
     /**
-     * Returns the group as the servers describe it.
+     * Returns the group corrected by what the servers report. Groups that have a pod in the same cluster are merged,
+     * and workloads that are certainly outside the cluster are removed.
      *
      * @param all the groups of the namespace
      */
@@ -100,7 +110,8 @@ record WorkloadGroup(Optional<StoredReport> report, List<OptedInWorkload> worklo
         Set<String> linked = workloadsOf(view);
         boolean complete = !view.blind()
                 && view.all().stream().allMatch(member -> member.pod().isPresent());
-        // an heir stays, because only its report remembers its opt-in
+        // A StatefulSet that was recreated without the annotation stays in the group, because only the ProtectedCluster
+        // remembers its opt-in.
         Predicate<OptedInWorkload> stays = workload -> linked.contains(workload.name())
                 || !complete
                 || workload.inherited()
@@ -123,7 +134,10 @@ record WorkloadGroup(Optional<StoredReport> report, List<OptedInWorkload> worklo
         return view.pods().map(OptedInWorkload::nameOf).collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** Returns the name for a new report: "cache" for cache-leader and cache-follower, unless something else has that name. */
+    /**
+     * Returns an unused name for a new ProtectedCluster. The common prefix of the workloads is preferred, for example
+     * "cache" for cache-leader and cache-follower.
+     */
     String freeName(ClusterView view, List<WorkloadGroup> all) {
         Set<String> own = workloadsOf(view);
         workloads.forEach(workload -> own.add(workload.name()));
