@@ -33,17 +33,29 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Adds to the observation of an automatic maintenance for which servers it still waits. That chooses its way, and never decides a release.
+ * Finds the absent servers that an automatic maintenance still waits for, and adds them to the situation. The planner
+ * uses the result to choose between waiting and other ways, such as a slot migration. The result never decides whether
+ * a pod is released.
  *
- * @param forced the worker goes down whether or not its pods have left, so nothing waits for a person
+ * @param forced whether the worker will shut down even if its pods have not been evicted. The maintenance then waits
+ *     for nothing that a person has to fix
  */
 record AutomaticSurvey(Kubernetes kubernetes, MaintenanceRequest self, MemberSearch members, boolean forced) {
 
-    /** A restarting pod has to be scheduled, get its volume and pull its image. The time is an estimate, not a measurement. */
+    /**
+     * How long to wait for an absent replica. A restarting pod has to be scheduled, get its volume and pull its image.
+     * The time is an estimate, not a measurement.
+     */
     private static final Duration REPLICA_TIME = Duration.ofMinutes(2);
-    /** cluster-autoscaler and the notice of a spot instance leave two minutes, most of which the slots then need. */
+    /**
+     * How long to wait for an absent replica if the drain has a deadline. cluster-autoscaler and the notice of a spot
+     * instance allow two minutes, and the slot migration after the wait needs most of that time.
+     */
     private static final Duration REPLICA_TIME_WITH_DEADLINE = Duration.ofSeconds(30);
-    /** An election begins within seconds of the failure ({@code clusterHandleSlaveFailover}), and another failover would spoil it. */
+    /**
+     * How long to wait for a replica to replace a failed primary. The election begins within seconds of the failure
+     * ({@code clusterHandleSlaveFailover}), and a failover by the operator would disturb that election.
+     */
     private static final Duration ELECTION_TIME = Duration.ofSeconds(15);
 
     Situation addTo(Situation s, Absences absences, Instant now) throws KubernetesException {
@@ -57,7 +69,7 @@ record AutomaticSurvey(Kubernetes kubernetes, MaintenanceRequest self, MemberSea
         Predicate<Member> awaitsRepair =
                 m -> (!forced && hasKnownRepair(view, m)) || (!unjoined.isEmpty() && isLost(m));
         Set<NodeId> excused = ids(
-                view, m -> isWorking(view, m) || s.isAway(m.id()) || awaitsEviction(view, m) || awaitsRepair.test(m));
+                view, m -> isLoadingOrSyncing(view, m) || s.isAway(m.id()) || awaitsEviction(view, m) || awaitsRepair.test(m));
         Map<NodeId, Duration> absent = new HashMap<>();
         if (!view.blind()) {
             absent.putAll(absences.observe(ids(view, m -> isAbsent(s, m, stopped)), excused, now));
@@ -112,7 +124,10 @@ record AutomaticSurvey(Kubernetes kubernetes, MaintenanceRequest self, MemberSea
                 self.deletion().get().phase(s.pod(), now), scaleDown ? scaledAway(s.view()) : Set.of()));
     }
 
-    /** A look at one shard knows the nodes of the other shards only by their addresses. */
+    /**
+     * Returns the nodes whose pods a scale-down removes. A node without a known pod is matched by its address, because
+     * an observation of a single shard knows only the addresses of the other shards' nodes.
+     */
     private Set<NodeId> scaledAway(ClusterView view) throws KubernetesException {
         List<PodFacts> removed = new ArrayList<>();
         for (PodFacts pod : kubernetes.pods(self.namespace())) {
@@ -134,24 +149,30 @@ record AutomaticSurvey(Kubernetes kubernetes, MaintenanceRequest self, MemberSea
     }
 
     /**
-     * With cluster-require-full-coverage every server reports a failed shard as its own failure, but it still votes. The state of a node
-     * that the others have lost stays, because it shows that this node is cut off.
+     * Returns the view in which the servers report a healthy cluster state. With cluster-require-full-coverage, every
+     * server reports a failed cluster as soon as one shard has failed, although the primaries still vote. A node
+     * without slots that the other nodes regard as failing keeps its reported state, because that state shows that the
+     * node is cut off.
      */
     private static ClusterView withoutStateOfFailedShards(ClusterView view) {
         return view.withReports(ids(view, m -> m.voter() || !m.failing()), (id, report) -> report.inOrder());
     }
 
-    /** Returns the replicas on the primary's own worker that it waits for. Without that wait, its slots would move. */
+    /**
+     * Returns the replicas that share the primary's worker and that the drain is about to move to another worker. The
+     * primary waits for these replicas. Without that wait, the primary's slots would be migrated.
+     */
     private Set<NodeId> moving(Situation s, Set<NodeId> overdue) throws KubernetesException {
         Set<NodeId> moving = new HashSet<>();
 
-        // a primary waits for a replica that has not begun to move only until its own maintenance stalls
+        // The primary waits for a replica that is still running on this worker only until the primary's own maintenance
+        // stalls or begins to move slots.
         boolean waits = self.isSaved() && !self.stage().stalled() && self.stage() != Stage.MOVING_SLOTS;
         Optional<Member> primary =
                 s.target().filter(node -> node.voter() && !s.hasLeft() && self.wants() && self.scope() == Scope.PART);
         for (Member replica : primary.map(p -> s.view().replicasOf(p.id())).orElse(List.of())) {
             Optional<PodFacts> asked = replica.pod()
-                    .filter(this::isToLeave)
+                    .filter(this::isToStop)
                     .filter(pod -> replica.onMachineOf(primary.orElseThrow()) && !overdue.contains(replica.id()))
                     .filter(pod -> !replica.available()
                             || (waits && !ShardCopies.worksElsewhere(s.view(), primary.orElseThrow())));
@@ -162,8 +183,12 @@ record AutomaticSurvey(Kubernetes kubernetes, MaintenanceRequest self, MemberSea
         return moving;
     }
 
-    /** A pod that was evicted can start on the same worker again while the drain pauses. The next attempt asks for it. */
-    private boolean isToLeave(PodFacts pod) {
+    /**
+     * Returns whether the pod is terminating or is to be evicted. A pod in maintenance counts even without a pending
+     * eviction. An evicted pod can start on the same worker again while the drain pauses, and the drain's next attempt
+     * will evict that pod.
+     */
+    private boolean isToStop(PodFacts pod) {
         return pod.terminating()
                 || pod.leave().request().isPresent()
                 || (pod.closed() && self.requestedBy().isPresent());
@@ -173,20 +198,24 @@ record AutomaticSurvey(Kubernetes kubernetes, MaintenanceRequest self, MemberSea
         return view.all().stream().filter(which).map(Member::id).collect(Collectors.toSet());
     }
 
-    /** A failed primary without slots may be a replica by now. Its entry can also stay for ever, so some pod has to be on its way. */
+    /**
+     * Returns whether the node is down or does not replicate, and may be waited for. A failed primary without slots
+     * counts too, because it may return as a replica. Its entry in {@code CLUSTER NODES} can also stay for ever, so it
+     * counts only if some pod could still bring the node back.
+     */
     private static boolean isAbsent(Situation s, Member m, List<PodFacts> stopped) {
         if (m.role() == Role.REPLICA) {
             return !m.available() || !m.receivesStream();
         }
         boolean mayReturn = m.pod().isPresent()
                 || !stopped.isEmpty()
-                // a person may just be joining its successor, as ReplicaHold advises
+                // A person may be joining the empty replacement to the shard right now, as ReplicaHold advises.
                 || s.view().all().stream().anyMatch(node -> node.emptyPrimary() && node.available())
                 || s.peers().stream().anyMatch(p -> p.node().equals(Optional.of(m.id())));
         return m.voter() ? s.view().down(m) : s.view().suspected(m) && mayReturn;
     }
 
-    private boolean isWorking(ClusterView view, Member m) {
+    private boolean isLoadingOrSyncing(ClusterView view, Member m) {
         return m.report().filter(r -> r.loading() || r.replication().syncing()).isPresent()
                 || m.primary()
                         .flatMap(view::member)
@@ -197,7 +226,10 @@ record AutomaticSurvey(Kubernetes kubernetes, MaintenanceRequest self, MemberSea
                         .isPresent();
     }
 
-    /** A released replica on its primary's worker needs only its eviction, however long the drain or a budget takes for that. */
+    /**
+     * Returns whether the replica is released and still runs on its primary's worker. Such a replica needs only its
+     * eviction, so its wait has no time limit, however long the drain or a budget delays the eviction.
+     */
     private boolean awaitsEviction(ClusterView view, Member replica) {
         return !forced
                 && replica.pod()
@@ -209,7 +241,10 @@ record AutomaticSurvey(Kubernetes kubernetes, MaintenanceRequest self, MemberSea
                         .isPresent();
     }
 
-    /** Returns the empty servers that may be the successors of a lost copy of the pod's shard, and that no maintenance will join. */
+    /**
+     * Returns the empty servers outside the cluster that may be replacements for a lost copy of the pod's shard.
+     * Servers that a maintenance will join to the cluster are left out.
+     */
     private List<Member> unjoined(Situation s, List<PodFacts> stopped) {
         boolean lacksCopy = s.target().filter(Member::voter).stream()
                 .flatMap(primary -> ShardCopies.of(s.view(), primary).stream())
@@ -226,7 +261,8 @@ record AutomaticSurvey(Kubernetes kubernetes, MaintenanceRequest self, MemberSea
                                 p -> p.begun() && p.podName().equals(probe.pod().name())))
                 .flatMap(probe -> ViewBuilder.build(List.of(probe), Map.of()).all().stream())
                 .toList();
-        // the lost copy may also be in a pod that is down, and the empty servers belong to a scale-up
+        // If enough stopped pods exist to account for all lost nodes, the lost copy may be in one of those pods. The
+        // empty servers may then belong to a scale-up.
         long unknownPods = stopped.stream()
                 .filter(pod -> s.view().ofPod(pod.name()).isEmpty())
                 .count();
@@ -237,7 +273,11 @@ record AutomaticSurvey(Kubernetes kubernetes, MaintenanceRequest self, MemberSea
         return !m.voter() && !m.reachable() && m.pod().isEmpty();
     }
 
-    /** Another password or version fails a slot migration too, or its way back. */
+    /**
+     * Returns whether the replica cannot replicate for a known cause that a person can fix, such as a different
+     * password or version. Waiting is then better than migrating, because the same cause would make the slot migration
+     * or the migration back fail.
+     */
     private static boolean hasKnownRepair(ClusterView view, Member replica) {
         return replica.reachable()
                 && replica.primary()
@@ -246,7 +286,13 @@ record AutomaticSurvey(Kubernetes kubernetes, MaintenanceRequest self, MemberSea
                         .isPresent();
     }
 
-    /** @param urgent a deletion cannot wait for an election, so a shard counts at once if no replica could be elected */
+    /**
+     * Returns the primaries that stay down without being replaced. The result is empty unless the other primaries are
+     * healthy and form a majority, and no slot is being migrated.
+     *
+     * @param urgent true for a deletion, which cannot wait for an election. A failing primary then counts at once if no
+     *     node of its shard answers
+     */
     private static Set<NodeId> failedShards(ClusterView view, Map<NodeId, Duration> absent, boolean urgent) {
         Predicate<Member> overdue =
                 m -> absent.getOrDefault(m.id(), Duration.ZERO).compareTo(ELECTION_TIME) >= 0;

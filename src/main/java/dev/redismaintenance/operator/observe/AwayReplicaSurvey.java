@@ -25,10 +25,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds the replicas of a maintenance's primary that another maintenance or a drain keeps away. A replica that has been down on its worker
- * since before its own maintenance is not among them, because it would not return when that ends.
+ * Finds the replicas of a maintenance's primary that cannot take over because of another maintenance or a drain. A
+ * replica is left out if it has been down on its worker since before its own maintenance began, because the end of that
+ * maintenance would not bring the replica back.
  *
- * @param snapshots those of the other pods
+ * @param snapshots the placements in the snapshots of the other pods that are in maintenance
  */
 record AwayReplicaSurvey(
         Kubernetes kubernetes, MaintenanceRequest self, Map<String, PodFacts> pods, List<Placement> snapshots) {
@@ -40,8 +41,8 @@ record AwayReplicaSurvey(
             if (isStillDown(replica) || isOfAnotherShard(s, replica)) {
                 continue;
             }
-            if (leavesWithPrimary(s, replica)) {
-                // its successor may start on another worker
+            if (stopsWithPrimary(s, replica)) {
+                // The pod that replaces this replica may start on another worker.
                 besidePrimary(s, replica).or(() -> restarting(s, replica)).ifPresent(away::add);
             } else {
                 Optional<AwayReplica> found = inMaintenance(s, replica);
@@ -55,7 +56,10 @@ record AwayReplicaSurvey(
         return s.with(s.others().withAway(away));
     }
 
-    /** A pod that has lost its files is no replica until its maintenance has attached it. Only its snapshot names its shard. */
+    /**
+     * Returns the nodes of the primary's shard that have lost their files. Such a node is no replica until its
+     * maintenance has attached it again, so only its snapshot tells to which shard the node belongs.
+     */
     private Stream<AwayReplica> rejoining(Situation s, Member primary) {
         return snapshots.stream()
                 .filter(p -> !p.wasDown()
@@ -77,7 +81,10 @@ record AwayReplicaSurvey(
                                 false)));
     }
 
-    /** A replica that another maintenance has borrowed is back soon if that maintenance is ending. Only its snapshot names the shard. */
+    /**
+     * Returns the replicas of the primary that another maintenance has borrowed as spares. They are back soon, because
+     * that maintenance is ending. Only the snapshot of that maintenance tells to which shard they belong.
+     */
     private Stream<AwayReplica> borrowed(Situation s, Member primary) {
         return s.peers().stream()
                 .filter(peer -> peer.begun() && !peer.wants() && !peer.settled())
@@ -97,7 +104,11 @@ record AwayReplicaSurvey(
                                 true)));
     }
 
-    /** A pod that has been replaced may start after all, because its worker or its template was the cause. */
+    /**
+     * Returns whether the replica was down before its maintenance began and is still down on a worker. A pod that is
+     * not scheduled does not count. It may start after all, because its old worker or its old template may have caused
+     * the failure.
+     */
     private boolean isStillDown(Member replica) {
         return !replica.reachable()
                 && snapshotOf(replica)
@@ -107,7 +118,10 @@ record AwayReplicaSurvey(
                         .isPresent();
     }
 
-    /** The snapshot of a silent node knows its shard when the servers no longer do. */
+    /**
+     * Returns whether the node's snapshot places the node in another shard than the primary's shard. The snapshot still
+     * has the shard of a node that does not answer, when the other servers no longer know that shard.
+     */
     private boolean isOfAnotherShard(Situation s, Member node) {
         Member primary = s.target().orElseThrow();
         return !node.replicaOf(primary.id())
@@ -121,13 +135,19 @@ record AwayReplicaSurvey(
         return snapshots.stream().filter(p -> p.node().equals(node.id())).findFirst();
     }
 
-    /** A primary that waited for such a replica would wait for the end of its own maintenance. */
-    private boolean leavesWithPrimary(Situation s, Member replica) {
+    /**
+     * Returns whether the replica goes out of service together with the primary. If the primary waited for such a
+     * replica to return, the primary would wait for the end of its own maintenance.
+     */
+    private boolean stopsWithPrimary(Situation s, Member replica) {
         return (self.scope() != Scope.MOVE && s.machineOfTarget().contains(replica.id()))
                 || peersOf(s, replica).anyMatch(peer -> peer.is(Peer.Is.SIBLING) && !peer.is(Peer.Is.AWAY));
     }
 
-    /** The maintenance of a single pod moves no other pod, so a person has to bring this replica to another worker. */
+    /**
+     * Returns the replica if it is needed for the handover but runs on the primary's worker. A person has to move this
+     * replica to another worker, because the maintenance of a single pod moves no other pod.
+     */
     private Optional<AwayReplica> besidePrimary(Situation s, Member replica) throws KubernetesException {
         Member primary = s.target().orElseThrow();
         boolean needed = self.scope() == Scope.MACHINE
@@ -151,7 +171,10 @@ record AwayReplicaSurvey(
         return s.peers().stream().filter(peer -> peer.node().equals(Optional.of(replica.id())));
     }
 
-    /** No server knows the address of a pod that runs nowhere, but its maintenance knows its name. */
+    /**
+     * Returns the name of the replica's pod. A pod that is not scheduled has no address that the servers could report,
+     * so its name is taken from its maintenance.
+     */
     private static Optional<String> podName(Situation s, Member replica) {
         return replica.pod()
                 .map(PodFacts::name)
@@ -186,12 +209,16 @@ record AwayReplicaSurvey(
         return closed || (peer.released() && !peer.is(Peer.Is.ALONE) && onReleasedWorker);
     }
 
-    /** An automatic maintenance waits for every absent replica anyway, and for a limited time ({@link AutomaticSurvey}). */
+    /**
+     * Returns the replica if its pod is restarting. This applies only to manual maintenances, because an automatic
+     * maintenance already waits a limited time for every absent replica ({@link AutomaticSurvey}).
+     */
     private Optional<AwayReplica> restarting(Situation s, Member replica) {
         Stream<PodFacts> maintained = peersOf(s, replica)
                 .filter(Peer::begun)
                 .flatMap(peer -> Optional.ofNullable(pods.get(peer.podName())).stream());
-        // a server that crashes in its pod may never return, but a new pod is starting
+        // Without a maintenance, only a new pod counts as restarting. A server that has crashed in its old pod may
+        // never return.
         Stream<PodFacts> deleted =
                 successors(s, replica).filter(pod -> replica.pod().isEmpty() && !pod.terminating());
         return Stream.concat(maintained, deleted)
@@ -202,7 +229,7 @@ record AwayReplicaSurvey(
                 .map(pod -> new AwayReplica(replica.id(), pod.name(), "is restarting", "Wait until it is back", true));
     }
 
-    /** Returns the pods that may be the next pod of a silent replica. */
+    /** Returns the pods that may have replaced the pod of a replica that does not answer. */
     private Stream<PodFacts> successors(Situation s, Member replica) {
         Set<Reach.Controller> controllers = s.view().all().stream()
                 .flatMap(m -> m.pod().flatMap(pod -> pod.reach().controller()).stream())
@@ -216,7 +243,10 @@ record AwayReplicaSurvey(
                 .filter(pod -> name.map(pod.name()::equals).orElseGet(() -> unknown.test(pod)));
     }
 
-    /** A drain can leave a pod pending without a maintenance, as when the operator was down. */
+    /**
+     * Returns the replica if its pod is pending until a cordoned worker is back. A drain can leave a pod pending
+     * without any maintenance, for example if the operator was down during the drain.
+     */
     private Optional<AwayReplica> unscheduled(Situation s, Member replica) throws KubernetesException {
         Optional<PodFacts> pending = successors(s, replica)
                 .filter(pod -> pod.kubernetesNode().isEmpty())
@@ -235,14 +265,21 @@ record AwayReplicaSurvey(
                         false));
     }
 
-    /** The drain of that worker may be held in the same way, and the two would wait for each other. It may also be the own worker. */
+    /**
+     * Returns whether that worker also has a primary without a working replica on another worker. The drain of that
+     * worker may then be held too, and the two drains would wait for each other. That worker may also be the worker of
+     * this maintenance.
+     */
     private static boolean awaitsReplicaToo(ClusterView view, String worker) {
         return view.voters()
                 .anyMatch(primary ->
                         primary.machine().equals(Optional.of(worker)) && !ShardCopies.worksElsewhere(view, primary));
     }
 
-    /** An operator that may not read the workers cannot tell this replica from a broken one. */
+    /**
+     * Returns the workers that the pending pod waits for. The list is empty if the operator has no permission to read
+     * Nodes, so the replica then looks like a broken replica.
+     */
     private List<String> awaitedWorkers(PodFacts pod) throws KubernetesException {
         try {
             return kubernetes.awaitedWorkers(self.namespace(), pod.name());

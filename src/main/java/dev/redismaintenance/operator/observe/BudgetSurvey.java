@@ -13,13 +13,19 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Reads what {@link BudgetForecast} needs. Whether a pod can start elsewhere costs several requests, and is asked only if it matters. */
+/**
+ * Reads the PodDisruptionBudgets and pods that {@link BudgetForecast} needs. Finding out whether a pod can start on
+ * another worker costs several API calls, so it is done only for the pods that affect the forecast.
+ */
 public final class BudgetSurvey {
     private final Kubernetes kubernetes;
     private final String namespace;
     private final BudgetForecast forecast;
 
-    /** @param webhook the webhook holds each pod until it is released, so the closed budget is never asked */
+    /**
+     * @param webhook whether the webhook is in use. The closed budget is then ignored, because the webhook lets only
+     *     released pods pass, and the closed budget does not hold those pods
+     */
     public BudgetSurvey(Kubernetes kubernetes, String namespace, boolean webhook) throws KubernetesException {
         this.kubernetes = kubernetes;
         this.namespace = namespace;
@@ -29,12 +35,12 @@ public final class BudgetSurvey {
         this.forecast = new BudgetForecast(budgets.isEmpty() ? List.of() : kubernetes.pods(namespace), budgets);
     }
 
-    /** Returns how the budgets hold up the eviction of a pod that leaves its worker alone, if they do. */
+    /** Returns how the budgets would delay or block the eviction of this single pod, or empty if they would not. */
     Optional<DrainForecast> of(String worker, PodFacts pod) {
         return forecast.of(worker, Set.of(pod.name()), Set.of());
     }
 
-    /** Returns how the budgets of these pods hold the drain of the worker up, if they do. */
+    /** Returns how the budgets of these pods would delay or block a drain of the worker, or empty if they would not. */
     public Optional<DrainForecast> of(String worker, Collection<PodFacts> pods) throws KubernetesException {
         Set<String> stuck = new HashSet<>();
         for (PodFacts pod : forecast.toReschedule(worker)) {

@@ -19,7 +19,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Adds to the situation of a dry run what the connections of the affected servers do. */
+/**
+ * Lists the client connections of the servers that a dry run would affect, and adds to the situation how those clients
+ * use the servers.
+ */
 record ClientSurvey(Servers servers, ListedClients listed, MaintenanceRequest resource, Instant now) {
     Situation addTo(Situation s, Map<NodeId, Endpoint> endpoints) {
         if (!resource.dryRun()) {

@@ -35,12 +35,14 @@ import java.util.concurrent.Executor;
 import java.util.stream.Collectors;
 
 /**
- * Finds the pods of a cluster and asks their servers. Maintenances, reports and the placement monitor all read clusters through it.
+ * Finds the pods of a cluster and queries their servers. Maintenances, reports and the placement monitor all read
+ * clusters through this class.
  *
  * <ol>
- * <li>It chooses the connection settings from the request and the first pods. Each pod adds its own ({@link PodRoutes}).
- * <li>A {@link MemberSearch} follows what the servers say of each other.
- * <li>The pods that the answers point to are read ({@link PodSearch}), and the servers are asked again if there are new ones.
+ * <li>It chooses the connection settings from the request and from the pods at which the search begins. Each pod can
+ *     add its own settings ({@link PodRoutes}).
+ * <li>A {@link MemberSearch} queries the servers, and then the further nodes that those servers list.
+ * <li>A {@link PodSearch} reads the pods that the answers point to. If it finds new pods, the search is repeated.
  * </ol>
  */
 public final class ClusterDiscovery {
@@ -51,21 +53,27 @@ public final class ClusterDiscovery {
 
     /** Where a search begins. */
     interface Start {
-        /** Receives the pods that are known so far, and returns those whose connection settings count, the likeliest first. */
+        /**
+         * Receives the pods that are known so far. Returns the pods from which the connection settings are taken, with
+         * the most relevant pod first.
+         */
         List<PodFacts> begin(Map<String, PodFacts> pods);
 
-        /** Asks the first servers, and follows their answers. */
+        /** Queries the first servers, and then the nodes that those servers list. */
         void ask(MemberSearch members, ConnectionChoice chosen);
 
-        /** Returns the pods that the result rests on or lacks. */
+        /**
+         * Returns a query for the pods that the search has used, and for the pods of the members that are still
+         * missing.
+         */
         PodQuery leads(MemberSearch members);
     }
 
-    /** @param invalid why no server was asked: the connection settings cannot be used */
+    /** @param invalid present if the connection settings cannot be used, in which case no server was queried */
     record Found(
             Map<String, PodFacts> pods, MemberSearch members, ConnectionChoice chosen, Optional<Trouble> invalid) {}
 
-    /** What one pod's server has said by itself. */
+    /** The result of querying the server of one pod, without following the nodes that it lists. */
     sealed interface Reply {
         record Report(NodeReport report) implements Reply {}
 
@@ -76,7 +84,7 @@ public final class ClusterDiscovery {
 
     private record Settings(ConnectionChoice chosen, ConnectionSettings values, Optional<Trouble> invalid) {}
 
-    /** @param executor runs the questions to the servers side by side */
+    /** @param executor runs the queries to the servers in parallel */
     public ClusterDiscovery(Kubernetes kubernetes, Servers servers, Executor executor) {
         this.kubernetes = kubernetes;
         this.servers = servers;
@@ -92,12 +100,12 @@ public final class ClusterDiscovery {
         do {
             Map<String, PodFacts> pods =
                     search.pods().stream().collect(Collectors.toMap(PodFacts::name, p -> p, (a, b) -> a, TreeMap::new));
-            List<PodFacts> speakers = start.begin(pods);
-            Settings given = settings(namespace, requested, speakers);
+            List<PodFacts> settingsSources = start.begin(pods);
+            Settings given = settings(namespace, requested, settingsSources);
             Collection<PodFacts> asked = given.invalid().isPresent() ? List.of() : pods.values();
             Route route = new Route(given.chosen(), given.values(), passwords.with(given.chosen()));
             PodRoutes routes = new PodRoutes(
-                    kubernetes, namespace, passwords, route, requested.isPresent() ? List.of() : speakers);
+                    kubernetes, namespace, passwords, route, requested.isPresent() ? List.of() : settingsSources);
             MemberSearch members = new MemberSearch(servers, executor, asked, routes, answers);
             if (given.invalid().isEmpty()) {
                 start.ask(members, given.chosen());
@@ -109,7 +117,10 @@ public final class ClusterDiscovery {
         return found;
     }
 
-    /** Asks each pod with its own connection settings. A pod may run anything, so it gets a password only if it demands one. */
+    /**
+     * Queries each pod with its own connection settings. A pod may run any program, so it is sent a password only after
+     * it has demanded a password.
+     */
     List<Reply> askEach(
             String namespace, Optional<ConnectionSpec> requested, List<PodFacts> pods, ServerAnswers answers)
             throws KubernetesException {
@@ -137,7 +148,7 @@ public final class ClusterDiscovery {
         if (given.invalid().isPresent()) {
             return new Reply.NotAsked(given.invalid().get());
         }
-        // the annotation is the owner's way to keep a server's password from the operator
+        // With the annotation "ignore", the pod's owner forbids the operator to read the pod's own password.
         Logins logins = pod.reach().ignored() ? Logins.CONFIGURED : passwords.with(given.chosen());
         Endpoint place = new Endpoint(pod.ip().orElseThrow(), given.chosen().port(), given.values());
         try {
@@ -163,7 +174,7 @@ public final class ClusterDiscovery {
         }
     }
 
-    /** Returns the commands that the account may not run on each of these servers. */
+    /** Returns the commands that the operator's Redis user may not run on each of these servers. */
     Map<NodeId, Denied> denied(Map<NodeId, Endpoint> nodes, ServerAnswers answers) {
         Map<NodeId, CompletableFuture<Denied>> asked = new TreeMap<>();
         nodes.forEach((id, server) -> asked.put(
@@ -182,7 +193,8 @@ public final class ClusterDiscovery {
             answers.noteDenied(server, denied);
             return denied;
         } catch (ServerException e) {
-            // the server answered a moment ago, and the next observation shows what has happened to it
+            // The error can be ignored. The server answered a moment ago, and the next observation will show whether it
+            // has failed since.
             return Denied.NOTHING;
         }
     }

@@ -19,10 +19,11 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What one round has read about a cluster. All requests of the cluster are decided on it.
+ * What one round of observations has read about a cluster. The decisions for all requests of the cluster are based on
+ * this one observation.
  *
- * @param first the request from whose pod the cluster was found
- * @param recordedIds the node IDs by pod name, which name the pods that do not answer
+ * @param first the request at whose pod the search for the cluster began
+ * @param recordedIds the node IDs from the snapshots, by pod name. They identify the pods whose servers do not answer
  * @param takeovers the recent failovers that this operator did not start
  */
 record ClusterObservation(
@@ -67,7 +68,11 @@ record ClusterObservation(
         return records.podOf(request, name -> members().report(name).map(NodeReport::id));
     }
 
-    /** Returns whether the request is of this cluster. One whose server fails in its own way needs its own connection settings. */
+    /**
+     * Returns whether this observation can be used for the request, because the request's pod belongs to this cluster.
+     * The result is false if the pod's server answers with an error, because that pod may need a search with its own
+     * connection settings.
+     */
     boolean covers(MaintenanceRequest request) {
         if (view.blind() || found.invalid().isPresent() || !connection(request).equals(connection(first))) {
             return false;
@@ -91,9 +96,10 @@ record ClusterObservation(
     }
 
     /**
-     * Returns this observation with a pod that the cluster does not know: an empty successor, or a silent pod at a new address. No server
-     * is asked again. Only the request of that pod may take it for a node: other requests would record it in their snapshots, and tell it
-     * the owners of the slots that they move.
+     * Returns this observation extended by a pod that the cluster does not know. That pod is an empty replacement, or
+     * has a new address and does not answer. No server is queried again. Only the request for that pod may treat the
+     * pod as a node. Other requests would record the node in their snapshots, and would tell it the new owners of the
+     * slots that they move.
      */
     ClusterObservation including(
             MaintenanceRequest request, String pod, Optional<NodeId> node, NamespaceMemory namespace, Instant now) {

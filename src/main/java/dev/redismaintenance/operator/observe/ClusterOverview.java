@@ -34,7 +34,10 @@ public record ClusterOverview(Kubernetes kubernetes, ClusterDiscovery discovery)
             this(pods, view, problem, Map.of());
         }
 
-        /** A failed primary without a replica keeps its slots, so covered slots alone prove nothing. */
+        /**
+         * Returns whether the nodes agree, all slots are assigned, and all primaries with slots work. Assigned slots
+         * alone are not enough, because a failed primary without a replica keeps its slots.
+         */
         public boolean healthy() {
             return problem.isEmpty()
                     && view.agreed()
@@ -54,13 +57,13 @@ public record ClusterOverview(Kubernetes kubernetes, ClusterDiscovery discovery)
     }
 
     /**
-     * @param uncached the pods to read if the cache has none of the cluster
-     * @param answers those that the servers have given already; it receives the new ones
+     * @param uncached the pods to read from the API server if the cache has no pod of the cluster
+     * @param answers the answers that the servers have already given. New answers are added to it
      */
     public Seen look(String namespace, Predicate<PodFacts> nodes, PodQuery uncached, ServerAnswers answers)
             throws KubernetesException {
         List<PodFacts> cached = kubernetes.pods(namespace);
-        // pods that do not look like servers are cached only after they have been requested
+        // The cache contains a pod that does not look like a Redis server only after a query has asked for that pod.
         boolean cacheMiss = kubernetes.selectsPods() && cached.stream().noneMatch(nodes);
         List<PodFacts> selected = (cacheMiss ? kubernetes.pods(namespace, uncached) : cached)
                 .stream().filter(nodes).toList();
@@ -77,7 +80,7 @@ public record ClusterOverview(Kubernetes kubernetes, ClusterDiscovery discovery)
                 view,
                 found.invalid()
                         .or(() -> view.blind()
-                                ? Optional.of(whyBlind(pods, found.members(), found.chosen()))
+                                ? Optional.of(whyNoServerAnswers(pods, found.members(), found.chosen()))
                                 : Optional.empty()),
                 found.members().endpoints(view));
     }
@@ -109,7 +112,7 @@ public record ClusterOverview(Kubernetes kubernetes, ClusterDiscovery discovery)
         }
     }
 
-    private static Trouble whyBlind(List<PodFacts> selected, MemberSearch members, ConnectionChoice chosen) {
+    private static Trouble whyNoServerAnswers(List<PodFacts> selected, MemberSearch members, ConnectionChoice chosen) {
         if (selected.isEmpty()) {
             return new Trouble(Reason.PodNotFound, "the namespace has no pod of this cluster");
         }

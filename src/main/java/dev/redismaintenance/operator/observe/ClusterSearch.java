@@ -19,12 +19,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds the cluster of one request, and asks all its servers.
+ * Finds the cluster of one request, and queries all its servers.
  *
  * <ol>
- * <li>It begins at the request's pod. If that is down or knows nobody, it begins at a pod that the snapshot recorded, or at one that
- *     lists the pod. From there {@link MemberSearch} finds the others.</li>
- * <li>The pods in all live snapshots of that cluster are asked as well, so the result serves each request of the cluster.</li>
+ * <li>The search begins at the request's pod. If that pod is down or knows no other node, the search continues at the
+ *     pods that the snapshot recorded, or at a server that lists the request's pod. From there, {@link MemberSearch}
+ *     finds the other nodes.</li>
+ * <li>The pods in all live snapshots of that cluster are queried too, so that the result can be used for every request
+ *     of the cluster.</li>
  * </ol>
  */
 final class ClusterSearch implements ClusterDiscovery.Start {
@@ -37,7 +39,7 @@ final class ClusterSearch implements ClusterDiscovery.Start {
     private PodRecords records;
     private Optional<PodFacts> pod = Optional.empty();
 
-    /** @param shardOnly if the pod's server answers, only its shard is asked */
+    /** @param shardOnly whether to query only the pod's own shard, provided that the pod's server answers */
     ClusterSearch(MaintenanceRequest first, List<MaintenanceRequest> all, List<Snapshot> snapshots, boolean shardOnly) {
         this.first = first;
         this.all = all;
@@ -52,7 +54,8 @@ final class ClusterSearch implements ClusterDiscovery.Start {
 
     /** Returns the pods that are known to be of the cluster before any server is asked. */
     PodQuery recordedPods() {
-        // a snapshot names only a controller that may recreate the pod under another name, as "kind name"
+        // A snapshot names the pod's controller only if that controller may recreate the pod under another name. The
+        // text has the form "kind name".
         List<Reach.Controller> controllers = ofFirstPod()
                 .flatMap(p -> p.controller().stream())
                 .map(text -> text.split(" ", 2))
@@ -77,7 +80,8 @@ final class ClusterSearch implements ClusterDiscovery.Start {
         Optional<Placement> begun =
                 records.of(first).flatMap(live -> live.snapshot().placement());
         List<PodFacts> recorded = otherPods(ofFirstPod());
-        // a pod that is still down costs a timeout, and so do the others on its worker: they are waited for together
+        // A pod that is still down costs a timeout, and so may the other pods on its worker. The recorded pods are then
+        // queried together with this pod, so that the timeouts overlap.
         boolean down = begun.filter(Placement::wasDown).isPresent()
                 && pod.filter(PodFacts::ready).isEmpty();
         members.ask(
@@ -104,7 +108,8 @@ final class ClusterSearch implements ClusterDiscovery.Start {
             members.ask(pod.stream().toList());
         }
         if (!members.leadsOn() && begun.isEmpty()) {
-            // the annotation ignore counts only for a pod that no cluster lists
+            // Nearby servers are also queried about a pod with the annotation "ignore", because that annotation takes
+            // effect only if no cluster lists the pod.
             pod.filter(p -> ReadFailure.needsWitnesses(first, p, members, chosen)
                             || (p.reach().ignored() && members.report(p.name()).isEmpty()))
                     .ifPresent(members::askAround);
@@ -136,7 +141,7 @@ final class ClusterSearch implements ClusterDiscovery.Start {
         return done.leads(recorded).and(PodQuery.named(List.of(podName()))).and(PodQuery.named(inMaintenance));
     }
 
-    /** Returns the node ID of each pod as the snapshots have it. The snapshot of a pod knows that pod best. */
+    /** Returns the node ID of each pod according to the snapshots. If they disagree, the pod's own snapshot wins. */
     Map<String, NodeId> recordedIds(MemberSearch members) {
         Map<String, NodeId> ids = new HashMap<>();
         List<Placement> live = ofCluster(members).toList();
@@ -174,7 +179,7 @@ final class ClusterSearch implements ClusterDiscovery.Start {
                 .toList();
     }
 
-    /** The pod may have been recreated under another name. */
+    /** Returns the current name of the request's pod, which may have been recreated under another name. */
     private String podName() {
         return pod.map(PodFacts::name).orElse(first.pod());
     }

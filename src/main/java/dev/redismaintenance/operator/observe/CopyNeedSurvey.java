@@ -16,10 +16,14 @@ import dev.redismaintenance.plan.replica.ShardCopies;
 import java.util.List;
 import java.util.Optional;
 
-/** Reads the {@link CopyNeed} of an automatic maintenance. That costs several requests, so it asks only if a copy may be the next step. */
+/**
+ * Reads what Kubernetes says about a pod's eviction before an automatic maintenance copies data for it
+ * ({@link CopyNeed}). That costs several API calls, so the calls are made only if copying or migrating the shard may be
+ * the next step.
+ */
 record CopyNeedSurvey(Kubernetes kubernetes, MaintenanceRequest self) {
 
-    /** @param forced the worker goes down whatever a budget says */
+    /** @param forced whether the worker will shut down regardless of any PodDisruptionBudget */
     CopyNeed of(Situation s, boolean forced) throws KubernetesException {
         Optional<PodFacts> pod = s.pod()
                 .filter(p -> p.kubernetesNode().isPresent()
@@ -38,7 +42,7 @@ record CopyNeedSurvey(Kubernetes kubernetes, MaintenanceRequest self) {
                         && m.inSync()
                         && !m.machine().equals(pod.get().kubernetesNode()))
                 .count();
-        boolean bound = copies < 2 && self.scope() == Scope.PART && mayHaveSpare(s.view()) && isBound(pod.get());
+        boolean bound = copies < 2 && self.scope() == Scope.PART && mayHaveSpare(s.view()) && isBoundToWorker(pod.get());
         boolean copiesData = bound || (copies == 0 && s.target().equals(primary));
         return new CopyNeed(bound, copiesData && !forced ? budget(pod.get()) : Optional.empty());
     }
@@ -54,8 +58,11 @@ record CopyNeedSurvey(Kubernetes kubernetes, MaintenanceRequest self) {
                 .anyMatch(m -> !m.voter() || view.replicasOf(m.id()).size() > 1);
     }
 
-    /** An operator that may not check this cannot count on the pod. */
-    private boolean isBound(PodFacts pod) throws KubernetesException {
+    /**
+     * Returns whether the pod cannot start on another worker. If the operator lacks the permission to check this, it
+     * assumes that the pod cannot.
+     */
+    private boolean isBoundToWorker(PodFacts pod) throws KubernetesException {
         try {
             return !kubernetes.elsewhere(self.namespace(), pod.name()).expected();
         } catch (KubernetesException e) {

@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Numbers the passwords and authorities with which the servers were read, so that decisions can compare them without seeing one. */
+/**
+ * Assigns a number to each distinct password and CA certificate with which the servers were read. Decisions can then
+ * compare the credentials of two servers without seeing any secret.
+ */
 final class CredentialSurvey {
     private CredentialSurvey() {}
 
@@ -39,7 +42,7 @@ final class CredentialSurvey {
                                 number(authorities.get(id), allAuthorities)))));
     }
 
-    /** @param secret null if it is unknown */
+    /** @param secret the password or CA certificate, or null if it is unknown */
     private static int number(String secret, List<String> all) {
         if (secret == null) {
             return 0;

@@ -26,11 +26,12 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Observes the workers of one cluster as their automatic maintenances would, without creating any. One instance serves one check. It has a
- * memory of its own, so no real maintenance learns anything from it.
+ * Previews the drain of each worker of one cluster. It observes the worker as an automatic maintenance would, but
+ * creates no maintenance. An instance is used for one check. It has its own memory, so that a preview never influences
+ * a real maintenance.
  */
 public final class DrainSurvey {
-    /** Each pod may need a count, and a second one if the first is outdated. */
+    /** Each pod may need one count of its slots, and a second count if the first count is outdated. */
     private static final int COUNTS_PER_POD = 2;
 
     private final Observer observer;
@@ -39,7 +40,7 @@ public final class DrainSurvey {
     private final ServerAnswers answers;
     private final EvictionPolicy evictions;
 
-    /** What all checks share. */
+    /** The dependencies that all previews share. */
     public record Sources(
             Kubernetes kubernetes,
             Servers servers,
@@ -64,8 +65,8 @@ public final class DrainSurvey {
 
     /**
      * @param drain the request that a drain would make
-     * @param pods  the cluster's pods on all workers
-     * @param left  those of the worker that count as running on another one
+     * @param pods the cluster's pods on all workers
+     * @param left the pods of the drained worker that the preview treats as already running on another worker
      */
     public WorkerObservation look(MaintenanceRequest drain, List<PodFacts> pods, Set<String> left, Instant now)
             throws KubernetesException {
@@ -119,7 +120,10 @@ public final class DrainSurvey {
         return seen.with(seen.situation().with(counts.add(step, seen)));
     }
 
-    /** The drain has cordoned the worker. The maintenance counts as begun, so that no message says "nothing was changed". */
+    /**
+     * Builds the situation of the worker as if the drain had cordoned it. The maintenance counts as begun, so that no
+     * message of the preview says "nothing was changed".
+     */
     private WorkerSituation situation(String worker, PendingPods.Found found) {
         return new WorkerSituation(
                 worker,
@@ -139,7 +143,10 @@ public final class DrainSurvey {
                 true);
     }
 
-    /** Returns the observation of one pod of the worker, also of one that the worker's maintenance could not read. */
+    /**
+     * Returns the observation of one pod of the worker. If the worker's observation lacks the pod, for example because
+     * its server was unreadable, the pod is observed now.
+     */
     public Observation lookAt(String pod, MaintenanceRequest drain, WorkerObservation worker, Instant now)
             throws KubernetesException {
         if (worker.ahead().containsKey(pod)) {

@@ -7,7 +7,12 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** One maintenance of a worker at one moment. */
+/**
+ * The inputs for one observation of a worker that is going into maintenance.
+ *
+ * @param resource the request for the worker
+ * @param all all requests of the namespace
+ */
 record EnteringWorker(MaintenanceRequest resource, List<MaintenanceRequest> all, EvictionPolicy evicting, Instant now) {
     String namespace() {
         return resource.namespace();

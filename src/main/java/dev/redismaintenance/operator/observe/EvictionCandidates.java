@@ -20,22 +20,25 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Chooses the pods that move to another worker first, because their shards have no copy elsewhere. They must be able to run there. */
+/**
+ * Chooses the pods that have to move to another worker before their worker goes into maintenance, because their shards
+ * have no copy elsewhere. Only pods that can run on another worker are chosen.
+ */
 final class EvictionCandidates {
     private final Kubernetes kubernetes;
     private final EvictionSettings settings;
 
     /**
-     * @param pods     the pods that move
-     * @param troubles by pod, why its shard cannot leave
+     * @param pods the pods that are to move
+     * @param troubles by pod name, why the pod cannot move although its shard needs a copy on another worker
      */
     record Choice(Set<String> pods, Map<String, Trouble> troubles) {
         static final Choice NONE = new Choice(Set.of(), Map.of());
     }
 
     /**
-     * @param present      the choice if only the present Kubernetes Nodes count
-     * @param withNewNodes the choice if the expected ones count too
+     * @param present the choice if only the existing workers count
+     * @param withNewNodes the choice if workers that are expected to be added count too
      */
     record Choices(Choice present, Choice withNewNodes) {
         static final Choices NONE = new Choices(Choice.NONE, Choice.NONE);
@@ -46,7 +49,7 @@ final class EvictionCandidates {
         this.settings = settings;
     }
 
-    /** @param asked the evictions so far; no pod moves twice */
+    /** @param asked the evictions that were already requested. A pod that was evicted to move is not chosen again */
     Choices of(MaintenanceRequest resource, Collection<Situation> situations, List<EvictionRecord> asked)
             throws KubernetesException {
         Choices choices = new Choices(
@@ -64,7 +67,10 @@ final class EvictionCandidates {
         return choices;
     }
 
-    /** An operator that may not check this moves the slots instead of the pod. */
+    /**
+     * Returns whether the pod can run on another worker. The result is false if the operator lacks the permission to
+     * check this, so the slots are moved instead of the pod.
+     */
     static boolean canRunElsewhere(Kubernetes kubernetes, String namespace, String pod) throws KubernetesException {
         try {
             return kubernetes.elsewhere(namespace, pod).possible();
@@ -74,8 +80,11 @@ final class EvictionCandidates {
         }
     }
 
-    /** Whoever drains a Node usually replaces it, and cluster-autoscaler adds one only for a pod that is pending. */
-    private boolean expectsNewNode(MaintenanceRequest resource, ReschedulingVerdict verdict) {
+    /**
+     * Returns whether a new worker for the pod can be expected. A tool that drains a worker usually replaces that
+     * worker. cluster-autoscaler adds a worker only for a pending pod, so the pod has to be evicted first.
+     */
+    private boolean expectsNewWorker(MaintenanceRequest resource, ReschedulingVerdict verdict) {
         return settings.waitsForNewNodes()
                 && verdict.fitsNewMachine()
                 && (resource.automatic() || verdict.autoscaled());
@@ -113,7 +122,7 @@ final class EvictionCandidates {
                 choices.withNewNodes().pods().add(pod);
                 missing--;
             } else {
-                if (expectsNewNode(resource, verdict)) {
+                if (expectsNewWorker(resource, verdict)) {
                     fitNewNode.add(pod);
                 }
                 troubles.put(

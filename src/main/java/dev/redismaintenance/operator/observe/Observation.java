@@ -27,17 +27,17 @@ import java.util.stream.Collectors;
 /**
  * What one reconciliation has read about a pod and its cluster.
  *
- * @param pods      those that were read, by name
+ * @param pods the pods that were read, by name
  * @param endpoints the address of each node that has a pod
- * @param others    the placements in the snapshots of other pods, including leftover snapshots
- * @param going     those of {@code others} whose maintenances are in progress
- * @param loans     the spares that those maintenances borrow
- * @param guests    the slots that those maintenances move away, with their source
- * @param live      the snapshot of the pod, even if this request has not been admitted to it
- * @param wanted    the snapshot that {@code takeSnapshot} requests
- * @param copies    the progress of the replicas' synchronisation
- * @param blocked   why nothing can be decided: the snapshot or the connection settings are unusable
- * @param cluster   the cluster that was found
+ * @param others the placements in the snapshots of other pods, including leftover snapshots
+ * @param going the placements in {@code others} whose maintenances are in progress
+ * @param loans the spare nodes that the maintenances of other pods borrow
+ * @param guests the slots that the maintenances of other pods move away, with the node that they come from
+ * @param live the current snapshot of the pod, even if this request does not share that snapshot yet
+ * @param wanted the snapshot that {@code takeSnapshot} requests
+ * @param copies the progress of the replicas' synchronisation
+ * @param blocked present if nothing can be decided because the snapshot or the connection settings are unusable
+ * @param cluster the memory of the cluster that was found
  */
 public record Observation(
         MaintenanceRequest asked,
@@ -95,7 +95,11 @@ public record Observation(
                 && asked.snapshot().isEmpty();
     }
 
-    /** With skipShardsRestore no snapshot is needed. Invalid connection settings block for a while, because settings are still reset. */
+    /**
+     * Returns whether the maintenance can end despite the problem. With skipShardsRestore, the end needs no snapshot.
+     * Invalid connection settings still block the end until its deadline, because the operator tries to reset the
+     * server's settings even with skipShardsRestore.
+     */
     private boolean canEndDespite(Trouble blocked, boolean outOfPatience) {
         return asked.spec().isSkipShardsRestore()
                 && (blocked.reason() != Reason.ConnectionSettingsInvalid || outOfPatience);

@@ -9,9 +9,15 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
-/** Runs reads side by side, and hands out the early results without waiting for the slow ones. Those end in the background. */
+/**
+ * Runs reads in parallel, and returns the early results without waiting for the slow reads. The slow reads continue in
+ * the background.
+ */
 final class ParallelReads<T> {
-    /** The others get this long after the last result. A silent server takes two seconds, and a healthy cluster a fraction of this. */
+    /**
+     * How long to wait for a further result after the latest result. A server that does not answer takes two seconds to
+     * time out, while a healthy cluster answers in a fraction of this wait.
+     */
     private static final Duration PATIENCE = Duration.ofMillis(500);
 
     private final Executor executor;
@@ -40,7 +46,10 @@ final class ParallelReads<T> {
         running.add(result);
     }
 
-    /** Waits until at least one more read has ended and no other follows soon. Returns all results so far, in the order of their start. */
+    /**
+     * Waits until at least one more read has ended, and then for as long as further reads end in quick succession.
+     * Returns all results so far, in the order in which the reads were started.
+     */
     List<T> awaitMore() throws KubernetesException {
         try {
             anyRunning().join();

@@ -16,20 +16,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs in to the servers of protected pods now and then, so that their password and certificates are known before a Secret changes.
- * Afterwards nothing else has the old ones, and a reloader starts the update at once. One thread uses an instance.
+ * Logs in to the servers of protected pods periodically, so that the operator remembers their passwords and
+ * certificates before a Secret changes. After the change, the old values cannot be read anywhere, although the running
+ * servers still require them. A reloader may then start a rolling update at once, which the operator has to protect.
+ * Only one thread uses an instance.
  */
 public final class PasswordCheck {
     private static final Logger LOG = LoggerFactory.getLogger(PasswordCheck.class);
-    /** A server that has just started may not answer yet. The pause doubles with each failure. */
+    /**
+     * The pause before the first retry of a failed login, which is short because a server that has just started may not
+     * answer yet. The pause doubles with each failure.
+     */
     private static final Duration FIRST_PAUSE = Duration.ofSeconds(5);
-    /** People also change passwords on running servers. */
+    /** A successful login is repeated after this time, because people also change passwords on running servers. */
     static final Duration PERIOD = Duration.ofMinutes(5);
 
     private final ClusterDiscovery discovery;
     private final Map<Run, Asked> asked = new HashMap<>();
 
-    /** A restarted container reads its Secret again. */
+    /** Identifies one run of a container. A restarted container is checked again, because it reads its Secret again. */
     private record Run(String podUid, Optional<Instant> started) {
         static Run of(PodFacts pod) {
             return new Run(pod.uid(), pod.reach().started());

@@ -26,7 +26,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Finds the other NodeMaintenances of a cluster, and how each relates to the one that is being decided. */
+/**
+ * Finds the other maintenances of a cluster, and describes as a {@link Peer} how each relates to the request that is
+ * being decided.
+ */
 final class PeerReader {
     private final PodRecords records;
     private final MaintenanceRequest self;
@@ -68,15 +71,19 @@ final class PeerReader {
                 new RequestOrder(Stream.concat(Stream.of(self), others.stream()).toList(), records, pods, drains);
         return Stream.concat(
                         others.stream().map(m -> m.isSaved() ? peer(m, order) : pendingPeer(m, order)),
-                        leavingWithoutMaintenance())
+                        stoppingWithoutMaintenance())
                 .toList();
     }
 
-    /** A request that has not been admitted only keeps the pod from going home, and from taking its role back. */
+    /**
+     * Returns whether another request for the same pod affects this request. A request that does not share the pod's
+     * snapshot yet counts only while it is about to stop the pod. It then only keeps the pod from moving back to its
+     * original worker and from taking its role back.
+     */
     private boolean concernsOwnPod(MaintenanceRequest m) {
         Stage stage = m.stage();
         if (records.awaitsAdmission(m)) {
-            return isLeaving(m, stage);
+            return isAboutToStop(m, stage);
         }
         return m.holds() || (records.of(m).isPresent() && !m.wants() && stage != Stage.ENDED);
     }
@@ -88,20 +95,27 @@ final class PeerReader {
                                 || records.admission(m).superseded()));
     }
 
-    /** No server knows a pod that has lost its data until its maintenance has introduced it. */
+    /**
+     * Returns whether the request belongs to this cluster. The nodes in its snapshot count too, because no server knows
+     * a pod that has lost its data until the pod's maintenance has joined it to the cluster again.
+     */
     private boolean isOfCluster(MaintenanceRequest m) {
         Stream<NodeId> recorded = placement(m).stream().flatMap(p -> p.positions().keySet().stream());
         return Stream.concat(node(m).stream(), recorded)
                 .anyMatch(id -> view.member(id).isPresent());
     }
 
-    /** Returns the requests that no peer stands for yet: a drain that has just begun, and a worker that is to take this very pod in. */
-    private Stream<Peer> leavingWithoutMaintenance() {
+    /**
+     * Returns peers for the pods on other workers that are about to stop but have no NodeMaintenance yet. These are the
+     * pods of a drain that has just begun, and this request's own pod if the maintenance of its current worker is about
+     * to include it.
+     */
+    private Stream<Peer> stoppingWithoutMaintenance() {
         Optional<String> home = ownWorker.map(worker -> worker.spec().getNodeName());
         return pods.values().stream()
                 .filter(p -> home.isPresent() && nodes.containsKey(p.name()) && !p.terminating())
                 .filter(p ->
-                        p.kubernetesNode().isPresent() && !p.kubernetesNode().equals(home) && isToLeave(p))
+                        p.kubernetesNode().isPresent() && !p.kubernetesNode().equals(home) && isToStop(p))
                 .map(p -> new Peer(
                         p.kubernetesNode().orElseThrow(),
                         p.name(),
@@ -110,7 +124,7 @@ final class PeerReader {
                         Set.of(Peer.Is.LEAVING, Peer.Is.SETTLED, Peer.Is.BARE_DRAIN)));
     }
 
-    private boolean isToLeave(PodFacts pod) {
+    private boolean isToStop(PodFacts pod) {
         Optional<MaintenanceRequest> worker = all.stream()
                 .filter(m -> m.holds()
                         && pod.kubernetesNode().orElseThrow().equals(m.spec().getNodeName()))
@@ -152,7 +166,10 @@ final class PeerReader {
         return new Peer(m.root().name(), m.pod(), node(m), Optional.empty(), order.place(m, self, is, true));
     }
 
-    /** An automatic maintenance leaves out the pods that have not opted in. */
+    /**
+     * Returns whether the worker's maintenance includes the pod. An automatic maintenance skips the pods that have not
+     * opted in.
+     */
     private static boolean covers(MaintenanceRequest worker, String pod) {
         return !worker.automatic()
                 || !worker.isAnswered()
@@ -167,7 +184,8 @@ final class PeerReader {
         boolean left = m.wants() && records.presence(m) != Presence.HERE;
         boolean queuedOnPod = isOfOwnPod(m) && records.awaitsAdmission(m);
         boolean yields = left && isOfOwnPod(m) && goesBeforeReturnOf(m);
-        // the stage of a pod that has left says nothing about the pods that remain
+        // If the pod has left its worker, the worker's request tells whether the worker is released. The stage of that
+        // pod says nothing about the pods that remain on the worker.
         boolean released = (m.is(Fact.LEFT) ? m.root() : m).releases()
                 && m.wants()
                 && m.root().wants();
@@ -178,7 +196,7 @@ final class PeerReader {
                 && m.spec().isSkipShardsRestore();
         Set<Peer.Is> is = Peer.Is.of(Map.ofEntries(
                 Map.entry(Peer.Is.WANTING, m.holds() && !queuedOnPod),
-                // a maintenance of the same pod shares the snapshot, and is not waited for
+                // Another maintenance of the same pod shares the snapshot, so this request does not wait for it.
                 Map.entry(Peer.Is.BEGUN, !isOfOwnPod(m) && records.hasBegun(m)),
                 Map.entry(Peer.Is.SETTLED, settled),
                 Map.entry(Peer.Is.OPENING, isOfOwnPod(m) && opens),
@@ -188,12 +206,13 @@ final class PeerReader {
                 Map.entry(Peer.Is.EXCLUSIVE, !settled && (records.movedSlots(m) || beganInOwnShard(m))),
                 Map.entry(Peer.Is.ENTERING, stage == Stage.ENTERING && !left),
                 Map.entry(Peer.Is.AWAY, records.isAway(m) || yields),
-                Map.entry(Peer.Is.LEAVING, !left && !sibling && isLeaving(m, stage)),
+                Map.entry(Peer.Is.LEAVING, !left && !sibling && isAboutToStop(m, stage)),
                 Map.entry(
                         Peer.Is.HOMEWARD,
                         left && !yields && records.presence(m) == Presence.GOING_HOME && !stage.stalled()),
                 Map.entry(Peer.Is.REJOINING, !stage.stalled() && isRejoining(m))));
-        // the pod may have moved before its request was admitted; nodeName cannot change
+        // The owner's nodeName is preferred, because it cannot change. The recorded worker can differ if the pod moved
+        // before its request began to use the snapshot.
         Optional<String> serviced = worker.map(o -> o.spec().getNodeName())
                 .or(() -> records.admission(m).worker());
         return new Peer(m.name(), m.pod(), node(m), serviced, order.place(m, self, is, replicates(m)));
@@ -201,15 +220,21 @@ final class PeerReader {
 
     private boolean isSettled(MaintenanceRequest m, Stage stage, boolean sibling) {
         boolean aboutToReturn = sibling && stage.servesNothing() && m.returns() && records.presence(m) == Presence.HERE;
-        // an update may wait for a pod that cannot be restored, which must not hold up evictions as well
+        // A queued update does not block evictions. The update may be waiting for a pod that cannot be restored, and
+        // that pod must not hold up evictions as well.
         boolean queuedUpdate = m.isUpdate() && !self.isUpdate() && stage == Stage.QUEUED && !records.hasBegun(m);
-        // a primary may be waiting for this very replica to leave their worker, or to return to service
+        // This request does not wait for a primary that is itself waiting for this replica, either to move off their
+        // common worker or to return to service.
         boolean awaitsReplica =
                 stage == Stage.COPYING && awaitedReplicas(sibling).anyMatch(replica -> isPrimaryOf(replica, m));
         return isOfOwnPod(m) || queuedUpdate || awaitsReplica || (stage.settled() && !aboutToReturn);
     }
 
-    /** Every pod that returns counts for the others. Otherwise two returns could each wait for the primary of the other. */
+    /**
+     * Returns the requests of the replicas that must not be blocked by a primary that waits for them. If this pod is
+     * returning to service, all returning pods count. Otherwise two returning replicas could each wait for the primary
+     * of the other replica.
+     */
     private Stream<MaintenanceRequest> awaitedReplicas(boolean sibling) {
         if (!self.wants()) {
             return Stream.concat(Stream.of(self), all.stream().filter(m -> !m.isOfWorker() && m.returns()));
@@ -230,7 +255,7 @@ final class PeerReader {
                 .orElseGet(() -> Optional.ofNullable(pods.get(m.pod()))
                         .filter(PodFacts::running)
                         .isPresent());
-        // a node that was recorded as a borrowed spare has no shard once it is given back
+        // If the snapshot recorded the node while it was a borrowed spare, the node has no shard once it is given back.
         SlotRanges home =
                 placement(m).map(p -> p.asOf(view).shardSlots(p.node())).orElse(SlotRanges.NONE);
         return empty
@@ -254,7 +279,10 @@ final class PeerReader {
                         Admission.sole(placement.machine())));
     }
 
-    /** A node that its owner has removed is in no view, so only its noted run shows that. */
+    /**
+     * Returns whether somebody else has changed the request's node, for example by removing it from the cluster. A
+     * removed node appears in no view, so only the recorded {@link ServerRun} shows the removal.
+     */
     private boolean isChangedByOthers(MaintenanceRequest m) {
         boolean removed = m.runsOfPod(all).stream().anyMatch(run -> run.standing() == ServerRun.Standing.REMOVED);
         return removed
@@ -269,10 +297,11 @@ final class PeerReader {
     }
 
     /**
-     * A released pod counts until the drain has repeated its eviction. An update does not count: it goes on only when its last pod is
-     * restored, and only its first pod could wait for the return of others.
+     * Returns whether the request's pod is still to be stopped, so that other pods postpone their return to service. A
+     * released pod counts until the drain has repeated its eviction. A rolling update does not count. The update
+     * continues only when its previous pod is restored, and only its first pod could wait for the return of other pods.
      */
-    private boolean isLeaving(MaintenanceRequest m, Stage stage) {
+    private boolean isAboutToStop(MaintenanceRequest m, Stage stage) {
         boolean asked = Optional.ofNullable(pods.get(m.pod()))
                 .flatMap(pod -> pod.leave().request())
                 .isPresent();
@@ -281,7 +310,10 @@ final class PeerReader {
         return m.holds() && m.root().wants() && !m.isUpdate() && (!stage.settled() || awaitsEviction);
     }
 
-    /** Returns whether the node works in its shard. No node can replicate from a primary that is down, so that counts too. */
+    /**
+     * Returns whether the node serves its shard as the primary or as a connected replica. A running node also counts if
+     * its primary is down, because no node can replicate from that primary.
+     */
     private boolean replicates(MaintenanceRequest m) {
         Optional<Member> node = node(m).flatMap(view::member).filter(Member::reachable);
         Stream<Member> primaries = Stream.concat(
@@ -294,7 +326,10 @@ final class PeerReader {
                 || (runs && primaries.anyMatch(view::down));
     }
 
-    /** The view does not show this once a spare has replaced one of the two nodes. */
+    /**
+     * Returns whether the snapshots place the other request's node in the same shard as this request's node. The
+     * current view no longer shows the common shard once a spare has replaced one of the two nodes.
+     */
     private boolean beganInOwnShard(MaintenanceRequest m) {
         return recordedSlots(m).intersects(recordedSlots(self));
     }

@@ -34,8 +34,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Observes the pods of a worker as their own NodeMaintenances would, and rehearses them cluster by cluster. While entering, these are the
- * cluster nodes ({@link PodClassifier}) without a NodeMaintenance. For a dry run of the end, they are those whose maintenance goes on.
+ * Observes the pods of a worker as their own NodeMaintenances would, and rehearses their maintenances cluster by
+ * cluster. A rehearsal plans the steps without taking them. While the worker goes into maintenance, this covers the
+ * cluster nodes ({@link PodClassifier}) that have no NodeMaintenance yet. For a dry run of the return to service, it
+ * covers the pods that are still in maintenance.
  */
 public final class PendingPods {
     private final Kubernetes kubernetes;
@@ -44,7 +46,7 @@ public final class PendingPods {
     private final RehearsalChoice rehearsals;
     private final Executor executor;
 
-    /** @param pods those that have no NodeMaintenance of their own yet, in the order of the rehearsals */
+    /** @param pods the pods that have no NodeMaintenance of their own yet, in the order of the rehearsals */
     record Found(
             List<String> pods,
             List<String> ignored,
@@ -89,7 +91,10 @@ public final class PendingPods {
         return with(new Found(found.pods(), found.ignored(), troubles, found.looks(), found.clusters()), waiting);
     }
 
-    /** A pod that has left the worker without a maintenance, and runs nowhere, may still have its volume there. */
+    /**
+     * Finds the unscheduled pods whose volume on this worker may hold the last copy of a shard. Such a pod has left the
+     * worker without a maintenance, but its data is still there.
+     */
     private Map<String, Trouble> lastCopies(EnteringWorker e, List<PodFacts> pods, Observer.Round round)
             throws KubernetesException {
         List<PodFacts> unscheduled = pods.stream()
@@ -139,7 +144,10 @@ public final class PendingPods {
         return rehearse(e, looks, ignored, troubles);
     }
 
-    /** The answer of a proxy looks like that of a member. Only the search of the whole cluster finds the pod whose answer it is. */
+    /**
+     * Returns whether the pod only answers for the server of another pod. The answer of a proxy looks like the answer
+     * of a cluster member, and only the search of the whole cluster finds the pod that really runs the server.
+     */
     private static boolean isOfAnotherPod(Situation s) {
         return s.target().isEmpty()
                 && s.trouble()
@@ -153,7 +161,10 @@ public final class PendingPods {
         return new Found(pods, found.ignored(), found.troubles(), found.looks(), found.clusters());
     }
 
-    /** Returns the pods of the namespace, except those that have begun, and those on the worker that have not opted in. */
+    /**
+     * Returns the pods of the namespace that have no NodeMaintenance from this worker's maintenance yet. For an
+     * automatic maintenance, the pods on the worker that have not opted in are left out.
+     */
     private List<PodFacts> withoutMaintenance(EnteringWorker e) throws KubernetesException {
         List<MaintenanceRequest> children =
                 e.all().stream().filter(part -> part.isPartOf(e.resource())).toList();
@@ -173,7 +184,9 @@ public final class PendingPods {
     }
 
     /**
-     * Observes the workloads of the worker side by side. Returns the clusters that can begin while another one still waits for a timeout.
+     * Observes the workloads of the worker in parallel, so that a slow cluster does not delay the other clusters.
+     * Returns a result as soon as some cluster can begin while another cluster still waits for a timeout. Returns empty
+     * if the worker has only one workload, or once all workloads have answered.
      *
      * @param looks receives the observations if all workloads have answered
      */
@@ -197,7 +210,8 @@ public final class PendingPods {
                 looks.putAll(done);
                 return Optional.empty();
             }
-            // a cluster of several workloads is rehearsed only with all its pods on the worker
+            // A cluster that consists of several workloads is rehearsed only when all its pods on this worker have been
+            // observed.
             Set<String> missing = pods.stream()
                     .filter(e::isHere)
                     .map(PodFacts::name)
@@ -257,7 +271,10 @@ public final class PendingPods {
                 clusters);
     }
 
-    /** A pod that is away is no member of the view, but its maintenance is known. */
+    /**
+     * Returns the names of the cluster's pods. The pods of the other maintenances are added, because the view lacks a
+     * pod that is not running.
+     */
     private static Set<String> podsOf(List<Observation> cluster) {
         Set<String> pods = new HashSet<>();
         for (Observation look : cluster) {
@@ -269,7 +286,7 @@ public final class PendingPods {
         return pods;
     }
 
-    /** Rehearses the return, for a dry run of the end. */
+    /** Rehearses the pods' return to service, for a dry run of the end of the worker's maintenance. */
     Found returning(NodeMaintenance resource, List<NodeMaintenance> all, List<WorkerPod> begun, Instant now)
             throws KubernetesException {
         Map<String, Observation> looks = new LinkedHashMap<>();

@@ -26,7 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Reads where the pods of a Kubernetes Node in maintenance run now, and which of them may be evicted. */
+/** Reads where the pods of a worker in maintenance run now, and which of these pods the operator may evict. */
 public final class PodLocations {
     private final Kubernetes kubernetes;
 
@@ -34,7 +34,10 @@ public final class PodLocations {
         this.kubernetes = kubernetes;
     }
 
-    /** Returns the locations by pod name. The cause of unreadiness costs a request, and is read only for a pod that is awaited. */
+    /**
+     * Returns the locations by pod name. Finding out why a pod is not ready costs an API call, so the cause is read
+     * only for a pod whose start the maintenance waits for.
+     */
     public Map<String, PodLocation> of(List<MaintenanceRequest> children, List<EvictionRecord> asked)
             throws KubernetesException {
         if (children.isEmpty()) {
@@ -66,7 +69,10 @@ public final class PodLocations {
         return Collections.unmodifiableMap(locations);
     }
 
-    /** A pod that was recreated under another name is known only by its mark, so it is read in a second step. */
+    /**
+     * Reads the pods of these requests. A pod that was recreated under another name can be recognised only by its
+     * maintenance label, so that pod is read in a second step.
+     */
     private List<PodFacts> podsOf(String namespace, List<MaintenanceRequest> children) throws KubernetesException {
         PodSearch search = new PodSearch(kubernetes, namespace, named(children));
         search.widen(PodQuery.named(children.stream()
@@ -110,7 +116,11 @@ public final class PodLocations {
                 returning && awaitsHome(worker, now));
     }
 
-    /** Only with the webhook can the worker get its next maintenance meanwhile. A person who deletes a maintenance wants it gone. */
+    /**
+     * Returns whether a deleted automatic maintenance still waits for its pods to move back to the worker. This
+     * requires the webhook, because only then can the worker get its next maintenance during the wait. There is no wait
+     * if a person has deleted the maintenance, because that person wants it gone.
+     */
     private static boolean awaitsHome(MaintenanceRequest worker, Instant now) {
         return worker.requestedBy().isPresent()
                 && !worker.state().declined()
@@ -120,7 +130,10 @@ public final class PodLocations {
                         .isPresent();
     }
 
-    /** Reads the Kubernetes Nodes only for a moved pod that has used up its usual time, because there may be thousands. */
+    /**
+     * Returns whether an evicted pod waits for an autoscaler to add a worker. The Nodes are read only after the pod has
+     * exceeded its usual time to start, because there may be thousands of Nodes.
+     */
     private boolean awaitsAutoscaler(
             MaintenanceRequest worker, List<MaintenanceRequest> children, List<EvictionRecord> asked)
             throws KubernetesException {
@@ -148,8 +161,10 @@ public final class PodLocations {
     }
 
     /**
-     * Returns the pods that should return to the worker, which costs one restart while they serve nothing. A pod that has lost its node ID
-     * would copy its shard again, or find the files of the forgotten ID on that worker. One without a volume claim always loses it.
+     * Returns the pods that should move back to the worker. The move costs one restart, during which the pod serves
+     * nothing. A pod that has lost its node ID is left out, because it would copy its shard again, or would find the
+     * files of its forgotten ID on that worker. A pod without a volume claim is left out too, because it loses its ID
+     * at every move.
      */
     private Set<String> returning(String machine, List<MaintenanceRequest> children, Map<String, PodLocation> locations)
             throws KubernetesException {

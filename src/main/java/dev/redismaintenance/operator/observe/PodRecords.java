@@ -27,13 +27,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds the live snapshot of each pod in a namespace, and the requests that use it. This is a pure function.
+ * Finds the live snapshot of each pod in a namespace, and the requests that use this snapshot. This is a pure function.
  *
  * <ol>
- * <li>A snapshot is live while one of its requests exists, or the label of a pod names it.</li>
- * <li>A further request joins at once while another request keeps the pod out of service.</li>
- * <li>A pod that has left its worker, or is restored, is an ordinary node. A further request has to pass the checks of a start, and
- *     sees no snapshot until then. Its first step renews the snapshot.</li>
+ * <li>A snapshot is live while one of its requests exists, or while the label of a pod names the snapshot.</li>
+ * <li>While a request keeps a pod out of service, a further request for that pod is admitted at once. To be admitted
+ *     means to share the snapshot.</li>
+ * <li>A pod that has left its worker or is restored is an ordinary node. A further request for that pod has to pass the
+ *     safety checks for the start of a maintenance, and sees no snapshot until then. The first step of that request
+ *     renews the snapshot.</li>
  * </ol>
  */
 public final class PodRecords {
@@ -75,7 +77,7 @@ public final class PodRecords {
                 .filter(live -> live.keptOut() || live.record().of(m.uid()).isPresent());
     }
 
-    /** Returns whether the pod has a snapshot, and the request has not been admitted to it. */
+    /** Returns whether the pod has a live snapshot that this request does not share yet. */
     boolean awaitsAdmission(MaintenanceRequest m) {
         return ofPod(m.pod()).isPresent() && of(m).isEmpty();
     }
@@ -84,7 +86,8 @@ public final class PodRecords {
         Optional<PodRecord> record = of(m).map(LiveSnapshot::record);
         Optional<PodRecord.Entry> own = record.flatMap(found -> found.of(m.uid()));
         boolean visits = own.filter(PodRecord.Entry::visits).isPresent();
-        // skipShardsRestore is the way out of a restore that has stalled, so it ends the other restores too
+        // Users set skipShardsRestore to get out of a stalled restore, so it also ends the restores of the other
+        // requests for this pod.
         boolean endsAll = m.spec().isSkipShardsRestore() && !visits;
         boolean shared = record.stream()
                 .flatMap(found -> found.without(m.uid()).requests().stream())
@@ -110,7 +113,11 @@ public final class PodRecords {
         return presence(m, !snapshot.transfers().isEmpty() && !superseded);
     }
 
-    /** A pod whose slots have moved stays closed, because they would have to move twice more if it went home. */
+    /**
+     * Returns where the pod is, as far as its maintenance is concerned. A pod whose slots were migrated stays in
+     * maintenance even on another worker. If it got its slots back there, the slots would have to move twice more when
+     * the pod moves back to its original worker.
+     */
     private Presence presence(MaintenanceRequest m, boolean slotsMoved) {
         if (m.owner().isEmpty() || m.scope() != Scope.PART || slotsMoved) {
             return Presence.HERE;
@@ -122,12 +129,16 @@ public final class PodRecords {
                 && m.root().state().goingHome().contains(pod(m).orElseThrow().uid())) {
             return Presence.GOING_HOME;
         }
-        // a pod that is evicted again, or has come home to a worker in service, need not be closed on the way
+        // A pod that has left once still counts as away while it is unscheduled after another eviction, or after the
+        // worker's maintenance has begun to end. The pod need not go into maintenance again in these cases.
         boolean stillAway = m.is(Fact.LEFT) && (worker.isEmpty() || (!m.root().wants() && m.wants()));
         return elsewhere || stillAway ? Presence.AWAY : Presence.HERE;
     }
 
-    /** Returns whether the pod has left the worker of this maintenance, which has not closed it for its return. */
+    /**
+     * Returns whether the pod has left the worker of this maintenance and is an ordinary node. That ends when the
+     * maintenance takes the pod out of service to move it back.
+     */
     boolean servesElsewhere(MaintenanceRequest m) {
         boolean closed = pod(m).filter(pod -> pod.closed() && Children.isMarkedBy(m.name(), pod))
                 .isPresent();
@@ -142,8 +153,8 @@ public final class PodRecords {
                 .filter(s -> isOf(s, pod) || labelled.equals(Optional.of(s.name())))
                 .filter(s -> !requests(s).isEmpty() || isLabelled(s))
                 .toList();
-        // comparing two snapshots compares the whole cluster, which took a tenth of a drain's CPU time (measured with
-        // 30 pods)
+        // Snapshots are compared by name. Their equals method compares the whole recorded cluster, which took a tenth
+        // of a drain's CPU time (measured with 30 pods).
         Set<String> names = own.stream().map(Snapshot::name).collect(Collectors.toSet());
         Set<String> replaced =
                 own.stream().flatMap(s -> s.record().replaces().stream()).collect(Collectors.toSet());
@@ -186,8 +197,9 @@ public final class PodRecords {
     }
 
     /**
-     * Returns the requests of the snapshot that still exist. Earlier versions noted a joined snapshot only at the request. A request that
-     * has left the snapshot to another request takes it back if that request disappears.
+     * Returns the existing requests that use the snapshot. A request also counts if only its own progress record names
+     * the snapshot, because earlier versions recorded a shared snapshot only there. An ending request that has handed
+     * the snapshot over to another request takes the snapshot back if that other request disappears.
      */
     private List<PodRecord.Entry> requests(Snapshot snapshot) {
         boolean unused = snapshot.record().requests().stream().noneMatch(entry -> byUid.containsKey(entry.uid()));
@@ -222,7 +234,10 @@ public final class PodRecords {
         return Optional.ofNullable(pods.get(m.pod()));
     }
 
-    /** Returns the pod that the request names; once it has begun, the pod in which its node is now. */
+    /**
+     * Returns the pod that the request names. Once the maintenance has begun, returns the pod in which the recorded
+     * node runs now, whose name may differ.
+     */
     Optional<PodFacts> podOf(MaintenanceRequest m, Function<String, Optional<NodeId>> answers) {
         Optional<Snapshot> begun =
                 of(m).map(LiveSnapshot::snapshot).filter(s -> s.placement().isPresent());
@@ -242,12 +257,18 @@ public final class PodRecords {
         return snapshots;
     }
 
-    /** Returns whether the pod is still asked for, and is an ordinary node on another worker. */
+    /**
+     * Returns whether the request still asks for maintenance although its pod has left the worker and is an ordinary
+     * node.
+     */
     boolean isAway(MaintenanceRequest m) {
         return m.wants() && servesElsewhere(m);
     }
 
-    /** Returns whether the request has a snapshot, or the pod has the label and no snapshot of another request. */
+    /**
+     * Returns whether the maintenance has begun. That is the case if the request uses a snapshot, or if the pod has the
+     * maintenance label and no other request has a snapshot of the pod.
+     */
     boolean hasBegun(MaintenanceRequest m) {
         return of(m).isPresent() || (pod(m).flatMap(PodFacts::mark).isPresent() && !awaitsAdmission(m));
     }

@@ -7,8 +7,8 @@ import dev.redismaintenance.kubernetes.PodQuery;
 import java.util.List;
 
 /**
- * Finds the pods of an observation. The members of a cluster are known only after its servers have answered, so the search starts with
- * the known pods and widens with each answer.
+ * Reads the pods that an observation needs. The members of a cluster are known only after its servers have answered.
+ * The search therefore starts with the known pods, and adds the pods that the answers point to.
  */
 final class PodSearch {
     /** One answer of a server names all members, so more rounds are needed only while pods keep changing. */
@@ -31,7 +31,10 @@ final class PodSearch {
         return pods;
     }
 
-    /** Also reads these pods, and returns whether the result differs from the last one, so that the servers must be asked again. */
+    /**
+     * Extends the search by this query. Returns whether the pods have changed, in which case the servers must be
+     * queried again.
+     */
     boolean widen(PodQuery more) throws KubernetesException {
         PodQuery wider = query.and(more);
         if (!kubernetes.selectsPods() || wider.equals(query) || rounds == ROUNDS) {

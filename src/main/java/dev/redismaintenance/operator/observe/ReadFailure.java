@@ -21,8 +21,8 @@ import java.util.function.Function;
 /**
  * Explains why the server of a pod, or every server of its cluster, cannot be read.
  *
- * @param name  the name of the pod
- * @param pod   empty if it does not exist
+ * @param name the name of the pod
+ * @param pod the pod, or empty if it does not exist
  * @param hints returns the hints of a pod by its name
  */
 record ReadFailure(
@@ -64,7 +64,10 @@ record ReadFailure(
         return report.alone() && report.own().slots().isEmpty();
     }
 
-    /** The other nodes have answered with the same connection settings, so port and password are not the cause. */
+    /**
+     * Explains a single node that does not answer. The other nodes have answered with the same connection settings, so
+     * the message does not blame the port or the password.
+     */
     private Optional<Trouble> silence(ClusterView view, Member node, ServerException e) {
         if (view.suspected(node)) {
             return Optional.of(new Trouble(
@@ -82,8 +85,9 @@ record ReadFailure(
     }
 
     /**
-     * Returns why no server can be read after the maintenance has begun. The pod itself may be away because its machine is serviced, so the
-     * most telling cause among all pods counts: the error of a server, then a running pod that is silent, then a pod that does not run.
+     * Returns why no server can be read after the maintenance has begun. The request's own pod may be down just because
+     * its worker is being serviced, so the most informative cause among all pods is reported. An error from a server
+     * comes first, then a running pod that does not answer, and then a pod that does not run.
      */
     Trouble ofCluster() {
         return members.probes().stream()
@@ -122,7 +126,10 @@ record ReadFailure(
                         + "skipShardsRestore: true");
     }
 
-    /** Returns whether only other nodes can tell what the pod is. A server that refuses the operator may be just a replica. */
+    /**
+     * Returns whether other nodes must be queried to find out the pod's role, because the pod's own server cannot be
+     * read. A server that refuses the operator's login may be just a replica, which the other nodes can confirm.
+     */
     static boolean needsWitnesses(
             MaintenanceRequest request, PodFacts pod, MemberSearch members, ConnectionChoice chosen) {
         return members.isSilent(pod)

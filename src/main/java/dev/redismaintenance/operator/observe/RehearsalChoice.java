@@ -11,10 +11,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Rehearses the pods that one cluster has on a worker, and chooses whether some of them move to another worker first. */
+/**
+ * Rehearses the maintenance of the pods that one cluster has on a worker, and decides whether some of these pods should
+ * first move to another worker.
+ */
 record RehearsalChoice(EvictionCandidates movers) {
 
-    /** @param troubles receives why a pod that would have to move to another worker cannot */
+    /** @param troubles receives the reason for each pod that would have to move to another worker but cannot */
     WorkerRehearsal of(EnteringWorker e, List<Observation> cluster, Map<String, Trouble> troubles)
             throws KubernetesException {
         List<WorkerRehearsal.Candidate> candidates = cluster.stream()
@@ -23,14 +26,15 @@ record RehearsalChoice(EvictionCandidates movers) {
         WorkerRehearsal plain = WorkerRehearsal.of(candidates);
         boolean awaited =
                 e.resource().automatic() && candidates.stream().anyMatch(c -> isAwaitedByPrimary(c.situation()));
-        // a drain evicts the replica anyway, which can then take over instead of a spare
+        // Moving a replica is preferred to borrowing a spare. A drain evicts the replica anyway, and the replica can
+        // then take over on its new worker.
         boolean borrows = e.resource().automatic() && plain.promotesSpare();
         if (!e.evicting().whenNeeded() || !(awaited || borrows || plain.movesSlotsOrFails())) {
             return plain;
         }
         boolean refused = plain.refused();
         EvictionCandidates.Choices choices = movers(e, candidates, refused);
-        // a new worker may never come, so it counts only where nothing else helps
+        // A new worker may never be added, so the plan relies on a new worker only if nothing else helps.
         Optional<WorkerRehearsal> moving = moving(candidates, choices.present(), plain)
                 .map(r -> e.resource().requestedBy().isPresent() ? r.movingTogether() : r)
                 .or(() -> refused
@@ -38,7 +42,8 @@ record RehearsalChoice(EvictionCandidates movers) {
                         : Optional.empty());
         boolean awaitsSibling =
                 candidates.get(0).situation().peers().stream().anyMatch(p -> p.is(Peer.Is.SIBLING) && !p.settled());
-        // no pod has to move once the budget allows the copy
+        // A pod that cannot move is not reported while a PodDisruptionBudget delays the copy of its shard. No pod has
+        // to move once the budget allows that copy.
         troubles.putAll(
                 refused && moving.isEmpty() && !awaitsSibling && !plain.awaitsBudget()
                         ? choices.present().troubles()
@@ -46,7 +51,10 @@ record RehearsalChoice(EvictionCandidates movers) {
         return moving.filter(r -> awaited || !awaitsSibling).orElse(plain);
     }
 
-    /** A pod that was promoted after it had begun waits for its replica to move. */
+    /**
+     * Returns whether this replica's primary, on the same worker, waits for the replica to move. That happens if the
+     * primary was promoted after its own maintenance had begun.
+     */
     private static boolean isAwaitedByPrimary(Situation s) {
         Optional<NodeId> primary = s.target().flatMap(Member::primary);
         return primary.isPresent()
@@ -55,7 +63,11 @@ record RehearsalChoice(EvictionCandidates movers) {
                                 p.is(Peer.Is.SIBLING) && p.settled() && p.node().equals(primary));
     }
 
-    /** A shard that cannot move may give its slots to one that can. */
+    /**
+     * Returns the rehearsal in which the chosen pods move first, if it is better than the plain rehearsal. It can
+     * succeed although some pods cannot move, because their shards may migrate their slots to a shard whose pod can
+     * move.
+     */
     private static Optional<WorkerRehearsal> moving(
             List<WorkerRehearsal.Candidate> candidates, EvictionCandidates.Choice choice, WorkerRehearsal plain) {
         return choice.pods().isEmpty()
@@ -66,7 +78,10 @@ record RehearsalChoice(EvictionCandidates movers) {
                                 || r.savesMigrationOf(plain));
     }
 
-    /** An operator that may not check whether pods can run elsewhere moves none, if the slots can move instead. */
+    /**
+     * Returns the pods that could move. If the operator lacks the permission to check where pods can run, no pod moves,
+     * provided that the slots can be migrated instead. Otherwise the missing permission is thrown.
+     */
     private EvictionCandidates.Choices movers(
             EnteringWorker e, List<WorkerRehearsal.Candidate> candidates, boolean refused) throws KubernetesException {
         try {

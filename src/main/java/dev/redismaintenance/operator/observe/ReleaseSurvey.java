@@ -8,10 +8,13 @@ import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.Trouble;
 
-/** Observes a pod for the decision about its release, also if only its worker has a NodeMaintenance. */
+/**
+ * Observes one pod and its cluster, so that the caller can decide whether the pod may stop. This also works if only the
+ * pod's worker has a NodeMaintenance.
+ */
 public record ReleaseSurvey(Kubernetes kubernetes, Observer observer, PodClassifier classifier) {
 
-    /** @param asked the request of the pod, or that of its worker */
+    /** @param asked the request for the pod, or the request for its worker */
     public Observation look(MaintenanceRequest asked, String pod, Observer.Round round) throws KubernetesException {
         Observation seen = round.look(asked.isOfWorker() ? asked.forPod(pod) : asked, false);
         Situation s = seen.situation();

@@ -32,19 +32,23 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Observes a cluster for the repair of its placement. The pass and the ProtectedCluster both use it, so they show the same steps. */
+/**
+ * Observes a cluster for the repair of its placement. The pass that repairs and the check that writes the
+ * ProtectedCluster both use this class, so the status shows the steps that the pass takes.
+ */
 public record RepairSurvey(Kubernetes kubernetes, ClusterDiscovery discovery) {
 
     public record Seen(RepairSituation situation, Map<NodeId, Endpoint> endpoints) {}
 
-    /** @param answers those that the servers have given already */
+    /** @param answers the answers that the servers have already given */
     public Seen look(String namespace, RepairRequest request, Optional<String> busy, ServerAnswers answers, Instant now)
             throws KubernetesException {
         Set<String> seeds = request.seeds().stream().map(PodFacts::name).collect(Collectors.toSet());
         ClusterOverview.Seen found = new ClusterOverview(kubernetes, discovery)
                 .look(namespace, pod -> seeds.contains(pod.name()), PodQuery.named(seeds), answers);
         ClusterView view = CredentialSurvey.addTo(found.view(), found.endpoints());
-        // a change that has begun has passed these checks
+        // Permissions and the managing operator are checked only before a change. A change that has begun has already
+        // passed these checks.
         boolean plans = request.report().repair().change().isEmpty() && PlacementRepair.isNeeded(view);
         Map<NodeId, List<String>> denied = plans ? denied(view, found.endpoints(), answers) : Map.of();
         Situation cluster = new Situation(
@@ -61,13 +65,16 @@ public record RepairSurvey(Kubernetes kubernetes, ClusterDiscovery discovery) {
                         request.mode(),
                         request.report().repair(),
                         plans ? manager(namespace, view) : Optional.empty(),
-                        busy.or(() -> outsider(request, view)),
+                        busy.or(() -> memberWithoutOptIn(request, view)),
                         Duration.ZERO,
                         now),
                 found.endpoints());
     }
 
-    /** Returns the maintenance, request or update that concerns the cluster, as a clause. It reads only caches. */
+    /**
+     * Returns a clause for messages that names the maintenance, the pending eviction or the update that keeps the
+     * repair waiting. This method reads only caches.
+     */
     public Optional<String> busy(String namespace, RepairRequest request, List<MaintenanceRequest> all)
             throws KubernetesException {
         List<PodFacts> pods = request.pods();
@@ -102,8 +109,11 @@ public record RepairSurvey(Kubernetes kubernetes, ClusterDiscovery discovery) {
         return Optional.empty();
     }
 
-    /** The owner of a pod without the annotations has allowed nothing. */
-    private static Optional<String> outsider(RepairRequest request, ClusterView view) {
+    /**
+     * Returns a clause that names a member of the cluster that has not opted in. Such a pod blocks the repair, because
+     * its owner has not allowed any change.
+     */
+    private static Optional<String> memberWithoutOptIn(RepairRequest request, ClusterView view) {
         Set<String> own = request.pods().stream().map(PodFacts::name).collect(Collectors.toSet());
         return view.pods()
                 .map(PodFacts::name)

@@ -50,7 +50,10 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Adds to the observation of a cluster what concerns one request: its pod, its snapshot, and how the other requests relate to it. */
+/**
+ * Builds the observation for one request from the shared observation of its cluster. It adds the request's pod, its
+ * snapshot, and its relation to the other requests.
+ */
 final class RequestObserver {
 
     private static final Logger LOG = LoggerFactory.getLogger(RequestObserver.class);
@@ -65,7 +68,7 @@ final class RequestObserver {
     private final PodRecords records;
     private final Map<String, PodFacts> pods;
     private final Optional<PodFacts> pod;
-    /** The pod may have been recreated under another name. */
+    /** The current name of the pod, which may have been recreated under another name than the request has. */
     private final String podName;
 
     private final MemberSearch members;
@@ -75,13 +78,16 @@ final class RequestObserver {
     /** What an observation is for. */
     enum Purpose {
         MAINTENANCE,
-        /** A drain that nobody has begun. It waits for no absent server. */
+        /** The forecast of a drain that nobody has begun. The forecast does not wait for absent servers. */
         PREVIEW,
-        /** The confirmation of a release. If the pod's server answers, only that shard is asked, so that no other one can delay it. */
+        /**
+         * The confirmation that a pod may stop. If the pod's server answers, only the pod's shard is queried, so that a
+         * slow server of another shard cannot delay the confirmation.
+         */
         RELEASE
     }
 
-    /** What all observations share. */
+    /** The dependencies that all observations share. */
     record Sources(
             Kubernetes kubernetes,
             Servers servers,
@@ -115,8 +121,8 @@ final class RequestObserver {
     }
 
     /**
-     * @param moving the migration that was running before the servers were asked
-     * @param preflight whether to ask what the account may not run
+     * @param moving the slot migration that was running before the servers were queried
+     * @param preflight whether to ask the servers which commands the operator's Redis user may not run
      */
     Observation observe(Optional<SlotsSeen> moving, boolean preflight, ServerAnswers answers)
             throws KubernetesException {
@@ -138,7 +144,8 @@ final class RequestObserver {
                 records.awaitsAdmission(self),
                 new StoppedPodSurvey(self.namespace(), members, chosen).of(pod, view, pods.values()),
                 movesFirst(view, node.flatMap(view::member)));
-        // a single look cannot tell that slots were left, and their count may wait for a silent server
+        // The confirmation of a release does not look for slots that were left in the middle of a migration. A single
+        // observation cannot detect such slots, and counting their keys may wait for a server that does not answer.
         SlotRanges ours = choice.recorded().map(r -> r.ours(view)).orElse(SlotRanges.NONE);
         SlotRanges left = sources.purpose() == Purpose.RELEASE
                 ? SlotRanges.NONE
@@ -151,7 +158,7 @@ final class RequestObserver {
         Situation plain = new Situation(
                 view,
                 subject,
-                beside(cluster, others),
+                otherOperations(cluster, others),
                 rights(cluster, choice, preflight, answers),
                 slots,
                 choice.recorded(),
@@ -160,7 +167,7 @@ final class RequestObserver {
                 others.stream().flatMap(s -> s.placement().stream()).toList();
         return new Observation(
                 self,
-                withSurveys(plain, cluster, going, preflight),
+                withDetails(plain, cluster, going, preflight),
                 pods,
                 cluster.endpoints(),
                 records.snapshots().stream()
@@ -177,7 +184,11 @@ final class RequestObserver {
                 cluster.memory());
     }
 
-    /** The question to the scheduler's rules costs calls, and only a stalled request needs the answer. */
+    /**
+     * Returns whether the pod is a drained replica that has to move off its primary's worker before it can take over.
+     * Checking the scheduling rules costs API calls, so this is done only for a stalled request, which alone needs the
+     * answer.
+     */
     private boolean movesFirst(ClusterView view, Optional<Member> node) throws KubernetesException {
         boolean drained = pod.flatMap(p -> p.leave().request())
                 .filter(request -> request.kind() == LeaveRequest.Kind.Drain)
@@ -189,13 +200,14 @@ final class RequestObserver {
                 && EvictionCandidates.canRunElsewhere(kubernetes, self.namespace(), podName);
     }
 
-    private Situation withSurveys(Situation plain, ClusterObservation cluster, List<Placement> going, boolean preflight)
+    private Situation withDetails(Situation plain, ClusterObservation cluster, List<Placement> going, boolean preflight)
             throws KubernetesException {
         boolean confirms = sources.purpose() == Purpose.RELEASE;
         boolean forced = pod.flatMap(PodFacts::kubernetesNode)
                 .filter(memory.drains().forced()::contains)
                 .isPresent();
-        // a worker that goes down regardless cannot wait for another one, nor can a request of rladmin or the REST API
+        // A worker that will shut down regardless cannot wait for the maintenance of another worker. A request with
+        // giveUpWhenRefused, as rladmin and the REST API create it, cannot wait either.
         boolean cannotWait = forced || self.root().spec().isGiveUpWhenRefused();
         Situation withAway =
                 cannotWait || confirms ? plain : new AwayReplicaSurvey(kubernetes, self, pods, going).addTo(plain);
@@ -211,7 +223,7 @@ final class RequestObserver {
         return UsersAndModulesInUse.addTo(listed, sources.servers(), cluster.endpoints(), preflight);
     }
 
-    private OtherOperations beside(ClusterObservation cluster, List<Snapshot> others) throws KubernetesException {
+    private OtherOperations otherOperations(ClusterObservation cluster, List<Snapshot> others) throws KubernetesException {
         ClusterView view = cluster.view();
         List<Peer> peers = new PeerReader(
                         self, all, pods, records, view, memory.drains().activity())
@@ -239,14 +251,20 @@ final class RequestObserver {
                         .collect(Collectors.toSet()));
     }
 
-    /** What a leftover recorded was given back long ago, or never will be. */
+    /**
+     * Returns the live snapshots of the other pods. Leftover snapshots are ignored, because the slots and spares that
+     * they record were given back long ago or never will be.
+     */
     private List<Snapshot> ofOtherPods() {
         Optional<String> own =
                 records.ofPod(self.pod()).map(live -> live.snapshot().name());
         return records.live().filter(s -> !own.equals(Optional.of(s.name()))).toList();
     }
 
-    /** Other clusters of the namespace have the same slots. */
+    /**
+     * Returns the slot transfers of the other maintenances in this cluster. The transfers are filtered by node, because
+     * the other clusters of the namespace use the same slot numbers.
+     */
     private static List<Transfer> guests(ClusterView view, List<Snapshot> others) {
         return others.stream()
                 .flatMap(s -> s.guests().stream())
@@ -274,7 +292,10 @@ final class RequestObserver {
                 .collect(Collectors.toMap(Map.Entry::getKey, e -> part.apply(e.getValue())));
     }
 
-    /** The overrides of a worker count only for a pod that began on that worker, because anybody can name an owner. */
+    /**
+     * Returns the overridden safety checks. The overrides of a worker's maintenance apply only to a pod whose
+     * maintenance began on that worker, because anybody can put an owner reference on a NodeMaintenance.
+     */
     private Overrides overrides(SnapshotChoice choice) {
         Optional<String> worker = choice.recorded()
                 .filter(Recorded::thisActivation)
@@ -288,7 +309,10 @@ final class RequestObserver {
                 .overrides();
     }
 
-    /** At the end, clients are sent to the pod again. */
+    /**
+     * Marks the pod if the hostname that its server announces does not lead to the pod. This is checked only during the
+     * return to service, when clients are about to be redirected to the pod again.
+     */
     private PodFacts withAnnouncedName(PodFacts found, SnapshotChoice choice) {
         boolean sentBack = !self.wants()
                 && !self.dryRun()
@@ -306,7 +330,8 @@ final class RequestObserver {
         Optional<Snapshot> named = name.isEmpty() ? Optional.empty() : kubernetes.snapshot(self.namespace(), name);
         boolean serves =
                 members.report(podName).filter(r -> !r.own().slots().isEmpty()).isPresent();
-        // a snapshot that another request uses is no leftover
+        // If the pod has a live snapshot, no snapshot is offered as a leftover, because another request may still use
+        // it.
         List<Snapshot> leftovers = records.ofPod(self.pod()).isPresent() ? List.of() : records.snapshots();
         SnapshotChoice.Claim claim = new SnapshotChoice.Claim(
                 self.pod(),
@@ -326,7 +351,8 @@ final class RequestObserver {
         if (begun) {
             return view.blind() ? Optional.of(failure.ofCluster()) : failure.ofPod(view, node);
         }
-        // a pod that is asked to leave may go if it is no cluster node, whichever request observes it
+        // A pod that is asked to stop may do so if it is no cluster node. This holds whichever request observes the
+        // pod.
         Optional<PodFacts> asked = pod.filter(p -> p.leave().request().isPresent());
         if (!members.leadsOn()
                 && asked.filter(p -> p.reach().ignored() && PodClassifier.isSingle(p, pods.values().stream()))
@@ -339,7 +365,10 @@ final class RequestObserver {
                 .map(cause -> otherProgram ? new Trouble(Reason.NotAClusterMember, cause.message()) : cause);
     }
 
-    /** The annotation {@code ignore} releases an unreadable pod, unless the pod or its StatefulSet has opted in. */
+    /**
+     * Treats an unreadable pod with the annotation {@code ignore} as no cluster node, so that the pod may stop. The
+     * annotation has no effect if the pod or its StatefulSet has opted in.
+     */
     private Optional<Trouble> ofIgnoredPod(Optional<Trouble> unreadable) throws KubernetesException {
         if (kubernetes.hasOptedIn(self.namespace(), pod.orElseThrow())) {
             return unreadable.map(
@@ -355,7 +384,7 @@ final class RequestObserver {
         try {
             return kubernetes.hints(self.namespace(), name);
         } catch (KubernetesException e) {
-            // what is wrong is known; this would only say it better
+            // The hints only improve the message about a failure that is already known, so they may be missing.
             LOG.debug("{}", e.getMessage());
             return PodHints.NONE;
         }

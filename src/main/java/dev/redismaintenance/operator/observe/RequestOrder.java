@@ -23,35 +23,53 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The one order of the requests for the pods of a cluster: which request goes first, and which has to give its turn up. This is a pure
- * function. A request waits only for an earlier one that it conflicts with, which the safety check NoOtherOperation finds out.
+ * Orders the requests for the pods of a cluster. It decides which request goes first, and which request has to give up
+ * its turn. A turn is the time in which a request acts while conflicting requests wait. A request waits for an earlier
+ * request only if the safety check NoOtherOperation finds a conflict between the two. This is a pure function.
  *
  * <ol>
- * <li>A request that has begun goes first. So do the other pods of its worker, or two half-drained workers would wait for each other.</li>
- * <li>Among equals, the older request goes first. A drain that only a taint announces is last.</li>
+ * <li>A request that has begun goes first. The requests for the other pods of its worker go first too, because two
+ *     half-drained workers would otherwise wait for each other.</li>
+ * <li>Among requests that are equally far, the older request goes first. A drain that only a taint has announced is
+ *     last.</li>
  * <li>An automatic request keeps its turn until its pod serves again, unless that takes too long.</li>
- * <li>Drain tools choose their own order of workers and do not publish it. So an automatic request gives its turn up if it does not use
- *     the turn while another request waits.</li>
+ * <li>An automatic request gives up its turn if its pod is not evicted while another request waits. Drain tools choose
+ *     their own order of workers and do not publish it, so the operator may have prepared the wrong worker first.</li>
  * </ol>
  */
 public final class RequestOrder {
-    /** How long a worker keeps its turn unused. Drains retry every few seconds; cluster-autoscaler gives up after two minutes. */
+    /**
+     * How long a worker keeps its turn while none of its pods is evicted. Drains retry every few seconds, and
+     * cluster-autoscaler gives up after two minutes.
+     */
     public static final Duration TURN = Duration.ofSeconds(30);
     /** How long to wait for an evicted pod to be scheduled. That takes seconds if a worker has room. */
     private static final Duration SCHEDULING_TIME = Duration.ofSeconds(10);
-    /** How long a single eviction keeps its turn against others of its kind, unless it is repeated. VPA repeats it every minute. */
+    /**
+     * How long the eviction of a single pod keeps its turn against other single evictions without being repeated. The
+     * Vertical Pod Autoscaler repeats its evictions every minute.
+     */
     private static final Duration EVICTION_PAUSE = Duration.ofSeconds(90);
-    /** The number of doublings is bounded only to keep the arithmetic in range: this turn lasts about a year. */
+    /**
+     * Each unused turn doubles the length of the next turn. This limit only prevents an overflow, because the longest
+     * turn lasts about a year.
+     */
     private static final int MOST_DOUBLINGS = 20;
 
     private final List<MaintenanceRequest> requests;
     private final PodRecords records;
     private final Map<String, PodFacts> pods;
     private final DrainActivity drains;
-    /** The pods that have begun, by the UID of their worker's request or their own. */
+    /**
+     * The pods whose maintenances have begun, by the UID of their worker's request. A pod without such a request is
+     * listed under the UID of its own request.
+     */
     private final Map<String, Set<String>> begun;
 
-    /** @param requests those of the cluster, also for the pods of a worker that have no NodeMaintenance yet */
+    /**
+     * @param requests the requests of the cluster, including the implied requests for a worker's pods that have no
+     *     NodeMaintenance yet
+     */
     public RequestOrder(
             List<MaintenanceRequest> requests, PodRecords records, Map<String, PodFacts> pods, DrainActivity drains) {
         this.requests = requests;
@@ -65,9 +83,11 @@ public final class RequestOrder {
     }
 
     /**
-     * Returns the facts about the other request together with its place in the order, as seen from the own request.
+     * Returns the given facts about the other request, extended by the facts that say whether the other request goes
+     * before the own request.
      *
-     * @param replicates the node of the other request replicates, or no node of its shard could
+     * @param replicates whether the node of the other request serves its shard, or cannot replicate only because its
+     *     primary is down
      */
     Set<Is> place(MaintenanceRequest other, MaintenanceRequest own, Set<Is> facts, boolean replicates) {
         boolean hasTurn = !facts.contains(Is.SIBLING) && facts.contains(Is.BEGUN) && hasTurn(other, own, replicates);
@@ -77,20 +97,22 @@ public final class RequestOrder {
         boolean started =
                 begun.getOrDefault(other.root().uid(), Set.of()).stream().anyMatch(pod -> !pod.equals(own.pod()));
         Set<Is> is = new HashSet<>(facts);
-        // an update goes on only when its last pod serves again, so that a bad one stops at its first pod
+        // An update continues only when its previous pod serves again, so that a bad update stops at its first pod.
         is.addAll(Is.of(
                 Map.of(Is.EARLIER, isEarlier(other, own), Is.EXCLUSIVE, overtakes || (hasTurn && own.isUpdate()))));
-        // a pod on its way home gives way to each request that waits, so it must not turn a refusal into a wait
+        // A pod that is moving back to its worker gives way to every waiting request. Its maintenance therefore gets no
+        // precedence over a stalled request, whose refusal would otherwise turn into a wait.
         boolean staysRefused =
                 own.effective().stage() == Stage.STALLED && records.presence(other) == Presence.GOING_HOME;
         return staysRefused ? is : withPrecedence(is, hasTurn || overtakes, started);
     }
 
     /**
-     * Adds for how long a request with these facts goes first.
+     * Adds the facts that say up to which point the other request goes first: until a pod of the own worker has begun,
+     * until the own pod has begun, or at every step.
      *
-     * @param hasTurn it goes first even while it rests
-     * @param started it has begun, or another pod of its worker has
+     * @param hasTurn whether the other request has the turn, so that it goes first even while it takes no steps
+     * @param started whether the other request, or the request for another pod of its worker, has begun
      */
     public static Set<Is> withPrecedence(Set<Is> facts, boolean hasTurn, boolean started) {
         boolean earlier = facts.contains(Is.EARLIER);
@@ -105,7 +127,10 @@ public final class RequestOrder {
         return is;
     }
 
-    /** The request of a worker's pod is as old as that of the worker. */
+    /**
+     * Returns whether the other request comes first. The request for a worker's pod counts as being as old as the
+     * worker's request.
+     */
     private boolean isEarlier(MaintenanceRequest other, MaintenanceRequest own) {
         return Comparator.comparingInt(this::rank)
                                 .thenComparing(MaintenanceRequest::root, MaintenanceRequest.OLDEST_FIRST)
@@ -115,7 +140,11 @@ public final class RequestOrder {
                 && !records.isAway(own);
     }
 
-    /** A pod that joins its shard again is first, because the others may wait for its copy. A pod that is closed to go home can wait. */
+    /**
+     * Returns the priority of a request, where a lower number goes first. A pod that rejoins its shard on another
+     * worker is first, because other requests may need its copy of the shard. A pod that only moves back to its
+     * original worker can wait.
+     */
     private int rank(MaintenanceRequest m) {
         if (records.isAway(m)) {
             return 0;
@@ -126,7 +155,11 @@ public final class RequestOrder {
         return records.presence(m) == Presence.GOING_HOME ? 2 : 1;
     }
 
-    /** Pods return in reverse order, so that each finds its shard as it left it. Slots return last, because they take long. */
+    /**
+     * Orders the pods of one worker. They return to service in the reverse order of their entry into maintenance, so
+     * that each pod finds its shard as it left it. Pods whose slots were migrated return last, because moving the slots
+     * back takes long.
+     */
     private Comparator<MaintenanceRequest> amongSiblings() {
         return Comparator.comparing((MaintenanceRequest m) -> !m.returns())
                 .thenComparing(m -> m.returns() && records.movedSlots(m))
@@ -141,7 +174,11 @@ public final class RequestOrder {
                 && demand(m).filter(d -> !d.signal().asks()).isPresent();
     }
 
-    /** A pod that cannot be restored holds up only updates, and only if its own update may be the cause. */
+    /**
+     * Returns whether the automatic request {@code m} has the turn, so that the own request has to wait. A pod that
+     * cannot be restored loses its turn. It keeps blocking only the next pod of an update, and only if its own update
+     * may have caused the failure.
+     */
     private boolean hasTurn(MaintenanceRequest m, MaintenanceRequest own, boolean replicates) {
         boolean stuck = m.stage() == Stage.RETURN_STALLED && !(own.isUpdate() && m.isUpdate() && !replicates);
         boolean serves = m.stage().settled()
@@ -156,12 +193,18 @@ public final class RequestOrder {
                 && (!m.wants() || isAwaited(m));
     }
 
-    /** A pod whose slots return last stays in maintenance while its worker waits, for example to be uncordoned. */
+    /**
+     * Returns whether the return to service of the pod or its worker is postponed. A pod whose slots return last stays
+     * in maintenance while its worker's maintenance waits, for example for an uncordon.
+     */
     private static boolean isPostponed(MaintenanceRequest m) {
         return m.stage() == Stage.POSTPONED || (m.wants() && m.root().stage() == Stage.POSTPONED);
     }
 
-    /** When the wait for a pod is over, the safety checks count the pod as down. */
+    /**
+     * Returns whether the other requests still wait for this request's pod to serve again. Once they stop waiting,
+     * their safety checks count the pod as down.
+     */
     private boolean isAwaited(MaintenanceRequest m) {
         Whereabouts pod = drains.of(m.uid());
         boolean inTime = switch (pod.place()) {
@@ -172,7 +215,7 @@ public final class RequestOrder {
         return !pod.fails() && (inTime || !m.root().wants());
     }
 
-    /** Returns the ends of the automatic maintenances that keep others waiting for nothing. */
+    /** Returns the actions that end the automatic maintenances which block other requests without using their turn. */
     public List<DrainAction.End> givingWay() {
         return requests.stream()
                 .filter(m -> m.wants() && m.root().wants() && m.snapshot().isPresent())
@@ -188,7 +231,7 @@ public final class RequestOrder {
                 .toList();
         List<MaintenanceRequest> automatic =
                 waiting.stream().filter(other -> demand(other).isPresent()).toList();
-        // the node has moved no slots and borrows no spare, so it is an ordinary replica as soon as it is opened
+        // A node that has moved no slots and borrows no spare is an ordinary replica as soon as its maintenance ends.
         boolean ordinary = pods.containsKey(m.pod()) && !records.movedSlots(m) && !records.borrows(m);
         Pods place = drains.of(m.uid()).place();
         if (place == Pods.ELSEWHERE && !ordinary) {
@@ -203,7 +246,7 @@ public final class RequestOrder {
         boolean needed =
                 ordinary && waiting.stream().anyMatch(other -> other.effective().isStalledBy(Reason.ReplicaAway));
         return automatic.stream()
-                .filter(other -> !awaitsReturn(other) && losesTurn(m, demand, other))
+                .filter(other -> !awaitsPreviousPodOfUpdate(other) && losesTurn(m, demand, other))
                 .findFirst()
                 .map(other ->
                         "no pod was evicted from it, and " + isWaiting(other) + ". This one gets another turn later")
@@ -212,10 +255,14 @@ public final class RequestOrder {
                 .map(why -> new DrainAction.End(m.root().name(), why, false, true));
     }
 
-    /** Each fruitless turn doubles the next one, and a paused drain gives way at once only the first time. So two tools come to an end. */
+    /**
+     * Returns whether the request {@code m} has left its turn unused for so long that the waiting request gets the
+     * turn. Each turn without an eviction doubles the length of the next turn, and a paused drain gives way at once
+     * only the first time. These rules keep two competing drain tools from taking the turn from each other for ever.
+     */
     private boolean losesTurn(MaintenanceRequest m, Demand demand, MaintenanceRequest other) {
         Signal waiting = demand(other).orElseThrow().signal();
-        int doublings = other.isUpdate() && outlastsEviction(m) ? 0 : Math.min(demand.fruitless(), MOST_DOUBLINGS);
+        int doublings = other.isUpdate() && isEvictionRefusedByBudget(m) ? 0 : Math.min(demand.fruitless(), MOST_DOUBLINGS);
         boolean unused = (demand.signal() == Signal.PAUSE && demand.fruitless() == 0)
                 || demand.quiet().compareTo(TURN.multipliedBy(1L << doublings)) >= 0;
         boolean comesBack =
@@ -223,15 +270,22 @@ public final class RequestOrder {
         return unused && (waiting == Signal.REQUEST || (waiting == Signal.EVICTION && !comesBack));
     }
 
-    /** The webhook has admitted the eviction, so a budget has refused it. A longer turn would not help, and no budget holds an update. */
-    private boolean outlastsEviction(MaintenanceRequest m) {
+    /**
+     * Returns whether the pod still exists although the webhook has admitted its eviction, which means that a
+     * PodDisruptionBudget has refused the eviction. A longer turn would not help this pod. A waiting update can use the
+     * turn, because no budget holds an update.
+     */
+    private boolean isEvictionRefusedByBudget(MaintenanceRequest m) {
         return Optional.ofNullable(pods.get(m.pod()))
                 .flatMap(pod -> pod.leave().admitted())
                 .isPresent();
     }
 
-    /** An update could not use the turn while its last pod does not serve again. */
-    private boolean awaitsReturn(MaintenanceRequest m) {
+    /**
+     * Returns whether the request is for a pod of an update whose previous pod does not serve again yet. The update
+     * could not use a turn during that time.
+     */
+    private boolean awaitsPreviousPodOfUpdate(MaintenanceRequest m) {
         return m.isUpdate()
                 && requests.stream()
                         .anyMatch(last -> last.isUpdate()

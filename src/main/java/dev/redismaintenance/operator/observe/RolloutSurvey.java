@@ -17,7 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the updates of a cluster's pods that a request has to respect.
+ * Finds the rolling updates of a cluster's pods that a request has to take into account.
  *
  * @param serviced the pods that are in maintenance
  */
@@ -32,7 +32,8 @@ record RolloutSurvey(
     private static final String STATEFUL_SET = "StatefulSet ";
 
     List<Rollout> of(ClusterView view) throws KubernetesException {
-        // the webhook holds an update for as long as a drain has its turn, and an evicted pod returns updated
+        // Requests that come from the webhook need not wait for the whole update. The webhook holds the update for as
+        // long as a drain has its turn, and an evicted pod comes back with the new revision.
         if (self.isOfSinglePod() || (self.requestedBy().isPresent() && self.wants())) {
             return Rollout.paced(view, pods.values(), plans(Rollout.owners(view, pods.values())));
         }
@@ -44,7 +45,10 @@ record RolloutSurvey(
                         .toList();
     }
 
-    /** The webhook holds the next pod of this update, maybe until this maintenance has ended. So the end must not wait for it. */
+    /**
+     * Returns whether the webhook holds the next pod of this update. That pod may be held until this maintenance has
+     * ended, so the end of the maintenance must not wait for the update.
+     */
     private boolean isHeld(Rollout rollout) {
         boolean behindDrain = rollout.revisions().values().stream()
                 .flatMap(List::stream)
@@ -57,7 +61,10 @@ record RolloutSurvey(
                         .anyMatch(Stage::held);
     }
 
-    /** Who may not read StatefulSets judges by the pods alone. */
+    /**
+     * Reads the update state of these StatefulSets. If the operator has no permission to read a StatefulSet, its update
+     * is judged by its pods alone.
+     */
     private Map<String, UpdatePlan> plans(Set<String> owners) throws KubernetesException {
         Map<String, UpdatePlan> plans = new HashMap<>();
         for (String owner : owners) {

@@ -13,7 +13,10 @@ import java.util.Optional;
 final class ServerIdentifier {
     private ServerIdentifier() {}
 
-    /** Returns whether an attempt has the configured login. A password that was found in the pod is sent only on demand anyway. */
+    /**
+     * Returns whether an attempt uses the password from the connection settings. Only that password needs the
+     * protection of this class, because a password from the pod's own Secrets is sent only on demand anyway.
+     */
     static boolean hasLoginOf(Endpoint configured, Endpoint attempt) {
         return configured.settings().password().equals(attempt.settings().password());
     }

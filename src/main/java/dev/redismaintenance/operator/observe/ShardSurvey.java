@@ -16,18 +16,20 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
- * Observes the shard of a pod within a call of the webhook. Any operator process can do this, with or without the Lease. It asks the
- * servers of that shard, and reads their pods.
+ * Observes the shard of a pod during a call of the webhook. It queries the servers of that shard and reads their pods.
+ * Any operator process can do this, with or without the Lease.
  *
- * @param surveys each has an empty memory, because its partial view must not count as an observation of the cluster
+ * @param surveys supplies a new observer with an empty memory for each call, because the view of a single shard must
+ *     not be remembered as an observation of the whole cluster
  */
 public record ShardSurvey(Kubernetes kubernetes, Supplier<ReleaseSurvey> surveys, Executor questions, Clock clock) {
 
     /**
-     * Returns empty if the cache lags behind the given pod. It waits for no server beyond the deadline.
+     * Returns the pod's situation, or empty if the cache still has an earlier pod or an earlier run of its container.
+     * No server is waited for beyond the deadline.
      *
-     * @param asked the request of the pod, or that of its worker
-     * @param all   the requests of the namespace
+     * @param asked the request for the pod, or the request for its worker
+     * @param all the requests of the namespace
      */
     public Optional<Situation> look(
             MaintenanceRequest asked, List<MaintenanceRequest> all, PodFacts pod, Instant deadline)
@@ -43,7 +45,10 @@ public record ShardSurvey(Kubernetes kubernetes, Supplier<ReleaseSurvey> surveys
         return same ? Optional.of(withFreshPods(asked.namespace(), seen, pod)) : Optional.empty();
     }
 
-    /** The cache may not show yet that another pod of the shard is terminating, or has the label. */
+    /**
+     * Reads the other pods of the shard from the API server. The cache may not show yet that one of these pods is
+     * terminating or has gone into maintenance.
+     */
     private Situation withFreshPods(String namespace, Situation s, PodFacts own) throws KubernetesException {
         ClusterView view = s.view();
         List<Member> others = s.primary().stream()

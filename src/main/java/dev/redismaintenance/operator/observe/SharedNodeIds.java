@@ -13,14 +13,16 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Finds the pods that answer with the node ID of another pod. The server's {@code run_id} tells two kinds apart:
+ * Finds the pods that answer with the node ID of another pod. The server's {@code run_id} distinguishes two cases:
  *
  * <ul>
- * <li>The same process answers at both pods, so one only forwards. It is a TCP proxy, or shares its worker's address with the server.</li>
- * <li>Two processes have the same ID, because a volume was copied. The cluster's node is the one whose address the other nodes list.</li>
+ * <li>The same process answers at both pods, so one pod only forwards. That pod is a TCP proxy, or shares its worker's
+ *     address with the server.</li>
+ * <li>Two processes have the same node ID, because a volume was copied. The real cluster node is the process whose
+ *     address the other nodes list.</li>
  * </ul>
  *
- * Pods that nothing tells apart both keep their answers.
+ * <p>If nothing shows which pod is the real node, the answers of both pods are kept.
  */
 final class SharedNodeIds {
     private final List<Probe> answered;
@@ -32,7 +34,7 @@ final class SharedNodeIds {
                 answered.stream().collect(Collectors.groupingBy(p -> report(p).id()));
     }
 
-    /** Returns, by pod, why its answer is not that of a node of the cluster. */
+    /** Returns the pods that are not the real node, each with the reason as a sentence. */
     static Map<String, String> among(List<Probe> probes) {
         SharedNodeIds ids = new SharedNodeIds(probes);
         Map<String, String> causes = new TreeMap<>();
@@ -43,7 +45,10 @@ final class SharedNodeIds {
         return causes;
     }
 
-    /** Returns whether the line has the pod's address or hostname. A pod with its worker's address needs the port too. */
+    /**
+     * Returns whether this line of {@code CLUSTER NODES} has the pod's address or hostname. For a pod with hostNetwork,
+     * the port has to match as well as the address.
+     */
     static boolean names(NodeRow row, PodFacts pod) {
         boolean ownPort = !pod.reach().ofMachine() || listensAtPortOf(row, pod);
         return (pod.at(row.address().host()) && ownPort) || row.podByHostname().equals(Optional.of(pod.name()));
@@ -59,7 +64,8 @@ final class SharedNodeIds {
                 .thenComparing(this::isListed)
                 .thenComparing(this::hasMemberAsSibling)
                 .thenComparing(p -> names(report(p).own(), p.pod()));
-        // such a pod may have a server of its own at another port, if it shares its worker's address
+        // A pod that looks like a server is never taken for a proxy. If it shares its worker's address, it may run a
+        // server of its own on another port.
         boolean server = one.pod().reach().listening().server() || hasMemberAsSibling(one);
         String pod = "pod " + one.pod().name();
         return same.stream()

@@ -12,7 +12,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** Finds the cluster node of a pod whose server cannot tell its own node ID. */
+/** Finds out which cluster node belongs to a pod whose server cannot be asked for its own node ID. */
 final class SilentPod {
     private SilentPod() {}
 
@@ -27,14 +27,21 @@ final class SilentPod {
         return listed(pod, view).or(() -> onlyMissing(pod, view, probes)).map(Member::id);
     }
 
-    /** Returns whether the answers of its siblings show that a pod without a known node has nothing that their cluster needs. */
+    /**
+     * Returns whether the other servers' answers show that the cluster needs nothing from a pod whose node is unknown.
+     * That is the case if every node has another pod, or if losing this pod is harmless.
+     */
     static boolean isRuledOut(Situation s) {
         boolean allFound = !s.view().blind()
                 && s.view().all().stream().allMatch(node -> node.pod().isPresent());
         return allFound || DeletionCost.of(s).isHarmless();
     }
 
-    /** The address of a failed node may belong to another program by now, or to a node that is alive. */
+    /**
+     * Returns the node that the cluster lists at the pod's address or hostname. The address of a failed node may have
+     * been reused since. A failed node is therefore not matched by address to a pod that runs another program, and a
+     * working node at the same address is preferred.
+     */
     private static Optional<Member> listed(PodFacts pod, ClusterView view) {
         boolean otherProgram =
                 pod.reach().controller().isPresent() && !pod.reach().listening().server() && !hasSiblingIn(view, pod);
@@ -50,19 +57,20 @@ final class SilentPod {
     }
 
     /**
-     * A pod that was recreated and has crashed ever since has an address that the cluster never learned. It is recognised only if no other
-     * node lacks a pod, and no other pod of its controller lacks a node.
+     * Finds the pod's node by elimination. A pod that was recreated and has been crashing ever since has an address
+     * that the cluster never learned. The pod is matched only if exactly one node lacks a pod, and no other pod of the
+     * same controller lacks a node.
      */
     private static Optional<Member> onlyMissing(PodFacts pod, ClusterView view, List<Probe> probes) {
-        List<Member> homeless =
+        List<Member> nodesWithoutPod =
                 view.all().stream().filter(m -> m.pod().isEmpty()).toList();
         long unexplained = probes.stream()
                 .map(Probe::pod)
                 .filter(p -> p.hasControllerOf(pod) && view.ofPod(p.name()).isEmpty())
                 .count();
         boolean failsOnWorker = !pod.ready() && pod.kubernetesNode().isPresent();
-        return failsOnWorker && hasSiblingIn(view, pod) && homeless.size() == 1 && unexplained == 1
-                ? Optional.of(homeless.get(0)).filter(view::down)
+        return failsOnWorker && hasSiblingIn(view, pod) && nodesWithoutPod.size() == 1 && unexplained == 1
+                ? Optional.of(nodesWithoutPod.get(0)).filter(view::down)
                 : Optional.empty();
     }
 

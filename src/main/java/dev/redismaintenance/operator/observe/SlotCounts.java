@@ -23,17 +23,24 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Counts slots for previews of drains. Asking every key costs a server seconds, so a count is used for a hundred times as long as it took,
- * and a slow one goes on in the background. Any thread may use it.
+ * Counts the contents of slots for the previews of drains, and caches the results. Querying every key costs a server
+ * seconds, so a result is reused for a hundred times as long as the count took. A slow count continues in the
+ * background. The class is thread-safe.
  */
 public final class SlotCounts {
     private static final int KEPT_FACTOR = 100;
-    /** A count has an entry for each of its slots, so their number bounds the memory. */
+    /**
+     * When more counts than this are cached, the counts that were already used are dropped. This limits the memory,
+     * because each count has an entry for each of its slots.
+     */
     private static final int MOST_KEPT = 64;
 
     private static final Duration LONGEST_KEPT = Duration.ofHours(1);
 
-    /** A slow count has to last until the next check, which is at most this far away. */
+    /**
+     * A result that no preview has used yet is kept this much longer. A slow count ends after its check, and the next
+     * check is at most this far away.
+     */
     private static final Duration UNCLAIMED = Duration.ofMinutes(5);
 
     private static final SlotWork.Listener TO_THE_END = new SlotWork.Listener() {
@@ -74,7 +81,10 @@ public final class SlotCounts {
         this.patience = patience;
     }
 
-    /** Returns what the situation knows of slots, with these counts added. It says so if one is still running, or has failed. */
+    /**
+     * Returns the situation's knowledge about slots, with the counts that the step asks for. If a count is still
+     * running or has failed, the result says that instead.
+     */
     SlotsSeen add(Step.CountSlots step, Observation seen) {
         Instant now = clock.instant();
         boolean crowded = counts.size() > MOST_KEPT;
@@ -85,7 +95,8 @@ public final class SlotCounts {
         for (Map.Entry<NodeId, SlotRanges> wanted : step.slots().entrySet()) {
             Key key = new Key(
                     wanted.getKey(), wanted.getValue(), seen.onlyKeyByKey().contains(wanted.getKey()));
-            // the planner asks a second time if the keys have changed too much
+            // The planner asks for the same node a second time if its keys have changed too much, so the cached count
+            // is dropped.
             if (counted.containsKey(key.node())) {
                 counts.remove(key);
             }

@@ -13,7 +13,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Finds the pods in which certainly no server runs, among the pod of a request and the workloads of its cluster. */
+/**
+ * Finds the pods in which certainly no server is running. It examines the pod of a request and the pods of the
+ * workloads of its cluster.
+ */
 record StoppedPodSurvey(String namespace, MemberSearch members, ConnectionChoice chosen) {
 
     StoppedPods of(Optional<PodFacts> own, ClusterView view, Collection<PodFacts> pods) {
@@ -32,7 +35,11 @@ record StoppedPodSurvey(String namespace, MemberSearch members, ConnectionChoice
         return new StoppedPods(namespace, stopped);
     }
 
-    /** A server that only does not answer may be frozen or cut off, with its data in memory. A script may keep its container running. */
+    /**
+     * Returns whether the pod's server has certainly stopped. A missing answer is no proof, because a frozen or cut-off
+     * server still has its data in memory. A closed port can be proof even in a running container, because a script may
+     * keep the container alive after the server has exited.
+     */
     private boolean isStopped(ClusterView view, PodFacts pod) {
         Optional<ServerException> error = members.error(pod.name());
         boolean closedPort = error.filter(ServerException::nothingListens).isPresent();

@@ -15,8 +15,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Reads servers for an observation that has a deadline. Each gets half of the time that is left, and counts as silent after that. So a
- * silent server leaves time to ask its peers.
+ * Queries servers for an observation that has a deadline. Each server gets half of the remaining time, and then counts
+ * as unreachable. A server that does not answer therefore leaves time to query the other nodes.
  */
 public record TimeLimitedReader(Executor executor, Clock clock, Instant deadline) implements ServerAnswers.Reader {
 

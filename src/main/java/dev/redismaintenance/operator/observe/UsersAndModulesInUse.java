@@ -19,13 +19,17 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Adds to a situation which users and modules are in use. A list of clients can have megabytes. So only a primary that may have to give up
- * slots is asked, and only about what another node lacks.
+ * Adds to a situation which ACL users and modules the clients of a server use. A client list can be megabytes long.
+ * Therefore only a primary that may have to give up slots is queried, and only about the users and modules that another
+ * node lacks.
  */
 final class UsersAndModulesInUse {
     private UsersAndModulesInUse() {}
 
-    /** @param unsettled false while the resource has what it asks for; then only a target that was promoted gives up slots */
+    /**
+     * @param unsettled false once the resource is Ready. Only the request's own node is then queried, because it has to
+     *     give up slots again if it was promoted
+     */
     static Situation addTo(Situation s, Servers servers, Map<NodeId, Endpoint> endpoints, boolean unsettled) {
         if (s.slots().moving()) {
             return s;
@@ -42,7 +46,10 @@ final class UsersAndModulesInUse {
         return s.with(view);
     }
 
-    /** The other primaries of the machine count, because their maintenances are rehearsed on this view. */
+    /**
+     * Returns the primaries that may have to give up slots. The other primaries on the same worker are included,
+     * because their maintenances are rehearsed on this view.
+     */
     private static List<Member> sources(Situation s, boolean unsettled) {
         Stream<Member> others = unsettled && s.target().isPresent()
                 ? Stream.concat(
@@ -76,7 +83,8 @@ final class UsersAndModulesInUse {
         try {
             return servers.usage(server, asked);
         } catch (ServerException e) {
-            // a user that may not ask for its permissions learns only here that it lacks this optional one
+            // The permission for this query is optional, so a refusal is no error. If the Redis user may not run ACL
+            // DRYRUN, the operator learns only here that the permission is missing.
             return e.kind() == ServerException.Kind.NotPermitted
                     ? Usage.NONE
                     : new Usage(asked.users(), asked.modules(), Optional.of(e.getMessage()));

@@ -9,11 +9,12 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What one reconciliation has read about a Kubernetes Node.
+ * What one reconciliation has read about a worker.
  *
- * @param all   the NodeMaintenances of the namespace
+ * @param all the NodeMaintenances of the namespace
  * @param ahead the observation of each pod that waits for its turn, by pod name
- * @param waiting the pods that were not observed, because their cluster is busy, as its pass has last seen them
+ * @param waiting the last known roles of the waiting pods, from their cluster's pass. They are used for the pods that
+ *     were not observed because their cluster is busy
  */
 public record WorkerObservation(
         WorkerSituation situation,

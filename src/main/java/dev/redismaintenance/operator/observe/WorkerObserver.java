@@ -40,8 +40,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Observes the maintenance of a Kubernetes Node: the NodeMaintenances that were created for its pods, and where those pods run. The servers
- * are asked ({@link PendingPods}) only when another pod may begin, when none is about to fail over, or for a dry run of the end.
+ * Observes the maintenance of a worker. It reads the NodeMaintenances that were created for the worker's pods, and
+ * where those pods run. The servers are queried ({@link PendingPods}) only when the maintenance of another pod may
+ * begin, when no pod is about to fail over, or for a dry run of the return to service.
  */
 public final class WorkerObserver {
     private final Kubernetes kubernetes;
@@ -68,7 +69,10 @@ public final class WorkerObserver {
         this.settings = settings;
     }
 
-    /** Returns what the resources alone show, for a status that says why nothing else could be read. */
+    /**
+     * Returns an observation from the NodeMaintenances alone. It is used for a status that reports why nothing else
+     * could be read.
+     */
     public static WorkerObservation fromResources(NodeMaintenance resource, List<NodeMaintenance> all) {
         List<NodeMaintenance> children = Children.of(resource, all);
         List<WorkerPod> parts = children.stream()
@@ -179,7 +183,7 @@ public final class WorkerObserver {
         MaintenanceRequest m = MaintenanceRequest.of(child);
         boolean visits =
                 snapshots.stream().flatMap(s -> s.record().of(m.uid()).stream()).anyMatch(PodRecord.Entry::visits);
-        // a dry run of the end stops a pod that is still on its way in
+        // A dry run of the return to service also has to halt a pod that is still going into maintenance.
         boolean toStop = m.stage().enters()
                 && !Intent.wants(owner)
                 && Intent.dryRun(owner)
