@@ -3,10 +3,11 @@ package dev.redismaintenance.gate;
 import dev.redismaintenance.cluster.NodeId;
 
 /**
- * A replica that a maintenance or a drain keeps from taking over, and that returns when this has ended.
+ * Describes a replica that cannot take over from its primary until a maintenance or a drain has ended.
  *
- * @param cause why it is away, as a clause that follows the name of its pod
- * @param end what brings it back, as a sentence without its full stop. A blank follows a command
- * @param restarts it returns without anybody's help
+ * @param cause why the replica is unavailable, as a clause that follows the name of its pod
+ * @param end what brings the replica back, as a sentence without its full stop. If the text ends with a command, a
+ *     space follows the command
+ * @param restarts whether the replica returns without anybody's help
  */
 public record AwayReplica(NodeId node, String pod, String cause, String end, boolean restarts) {}

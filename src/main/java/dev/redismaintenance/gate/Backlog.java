@@ -10,10 +10,12 @@ import dev.redismaintenance.cluster.view.Member;
 import java.util.Optional;
 
 /**
- * A primary begins to keep a replication backlog when it gets its first replica. Redis also begins one when it sends slots atomically
- * ({@code createReplicationBacklogIfNeeded}). The backlog fills under writes and counts against {@code maxmemory}
- * ({@code freeMemoryGetNotCountedMemory}), so a nearly full primary evicts keys for it or refuses writes (measured, Valkey 9.1 and
- * Redis 8.8).
+ * Checks whether a primary has enough memory for a replication backlog.
+ *
+ * <p>A primary creates the backlog when it gets its first replica. Redis also creates the backlog when it sends slots
+ * atomically ({@code createReplicationBacklogIfNeeded}). The backlog fills under writes and counts against
+ * {@code maxmemory} ({@code freeMemoryGetNotCountedMemory}), so a nearly full primary evicts keys for the backlog or
+ * refuses writes (measured, Valkey 9.1 and Redis 8.8).
  */
 public final class Backlog {
     private Backlog() {}
@@ -26,7 +28,10 @@ public final class Backlog {
                 .flatMap(Backlog::doesNotFit);
     }
 
-    /** Returns the memory of the server once it has sent its slots. A Redis sends the last one atomically, however full it was. */
+    /**
+     * Returns the memory of the server once it has sent its slots. A Redis server that has atomic migration sends at
+     * least its last slot that way, however full the server was, and so creates a backlog.
+     */
     static Memory afterSending(NodeReport report) {
         return report.setting(Setting.REPL_BACKLOG_SIZE)
                 .filter(size -> report.way() == MoveWay.ATOMIC_FROM_TARGET)

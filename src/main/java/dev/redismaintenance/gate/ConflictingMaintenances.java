@@ -14,12 +14,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds the maintenances of a cluster that a step has to wait for. It waits only for one that it conflicts with, and that
- * {@code RequestOrder} has put first.
+ * Finds the other maintenances of a cluster for which a step has to wait. A step waits for another maintenance only if
+ * the two maintenances conflict, and {@code RequestOrder} has put the other maintenance first.
  *
- * <p>Two maintenances conflict if they change the same shard, or if one of them moves slots. Those of different workers also conflict if a
- * shard or the majority would not survive with all these workers gone. Failovers need no rule here: one that is pending holds back every
- * step in its cluster.
+ * <p>Two maintenances conflict if they change the same shard, or if either of them moves slots. Maintenances of
+ * different workers also conflict if a shard or the majority of the primaries would not survive the loss of all these
+ * workers. Failovers need no rule here, because a pending failover delays every step in its cluster.
  */
 final class ConflictingMaintenances {
     private final Question question;
@@ -46,18 +46,21 @@ final class ConflictingMaintenances {
         if (first.isEmpty()) {
             return Optional.empty();
         }
-        List<Peer> strangers =
+        List<Peer> ofOtherWorkers =
                 first.stream().filter(p -> !p.is(Peer.Is.SIBLING)).toList();
-        return together(strangers).or(() -> {
+        return combinedOutage(ofOtherWorkers).or(() -> {
             boolean movesSlots = !slotsOfVoters(view).equals(slotsOfVoters(question.after()));
-            List<Peer> busy = first.stream()
+            List<Peer> conflicting = first.stream()
                     .filter(p -> p.is(Peer.Is.EXCLUSIVE) || (!p.settled() && (movesSlots || sharesShard(p))))
                     .toList();
-            return busy.isEmpty() ? Optional.empty() : Optional.of(waitingFor(busy));
+            return conflicting.isEmpty() ? Optional.empty() : Optional.of(waitingFor(conflicting));
         });
     }
 
-    /** A peer whose node is unknown may be in any shard. */
+    /**
+     * Returns whether the other maintenance concerns a shard that this step changes, or takes this maintenance's node
+     * down with its worker. If the other maintenance's node is unknown, that node may be in any shard.
+     */
     private boolean sharesShard(Peer peer) {
         Optional<NodeId> own = question.moving().home();
         Set<NodeId> shards = Stream.concat(own.stream(), question.touched().stream())
@@ -73,19 +76,22 @@ final class ConflictingMaintenances {
         return view.primaryOf(node).map(Member::id).orElse(node);
     }
 
-    /** Returns the message if the cluster cannot lose the workers of these maintenances and this one at once. */
-    private Optional<String> together(List<Peer> strangers) {
-        if (strangers.isEmpty()) {
+    /**
+     * Returns the message of the wait if the cluster cannot lose the workers of the other maintenances and of this
+     * maintenance at once.
+     */
+    private Optional<String> combinedOutage(List<Peer> ofOtherWorkers) {
+        if (ofOtherWorkers.isEmpty()) {
             return Optional.empty();
         }
-        Set<NodeId> theirs = strangers.stream().flatMap(this::leavingWith).collect(Collectors.toSet());
-        Set<NodeId> gone = new TreeSet<>(theirs);
+        Set<NodeId> otherNodes = ofOtherWorkers.stream().flatMap(this::leavingWith).collect(Collectors.toSet());
+        Set<NodeId> gone = new TreeSet<>(otherNodes);
         gone.addAll(question.away().leaving());
         question.moving().home().ifPresent(gone::add);
-        return withoutCopy(gone, strangers).or(() -> withoutMajority(theirs, strangers));
+        return withoutCopy(gone, ofOtherWorkers).or(() -> withoutMajority(otherNodes, ofOtherWorkers));
     }
 
-    private Optional<String> withoutCopy(Set<NodeId> gone, List<Peer> strangers) {
+    private Optional<String> withoutCopy(Set<NodeId> gone, List<Peer> ofOtherWorkers) {
         Optional<NodeId> own = question.moving().home().map(this::shardOf);
         Optional<Member> lacking = gone.stream()
                 .flatMap(id -> view.primaryOf(id).stream())
@@ -93,10 +99,11 @@ final class ConflictingMaintenances {
                 .min(Comparator.comparing((Member primary) -> !own.equals(Optional.of(primary.id())))
                         .thenComparing(Member::name));
         return lacking.map(primary -> {
-            List<Peer> inShard = strangers.stream()
+            List<Peer> inShard = ofOtherWorkers.stream()
                     .filter(p -> leavingWith(p).map(this::shardOf).anyMatch(primary.id()::equals))
                     .toList();
-            return waitingFor(inShard.isEmpty() ? strangers : inShard) + ". Together they would leave the shard of "
+            return waitingFor(inShard.isEmpty() ? ofOtherWorkers : inShard)
+                    + ". Together they would leave the shard of "
                     + primary.name() + " (slots " + primary.slots() + ") too few in-sync copies";
         });
     }
@@ -109,9 +116,13 @@ final class ConflictingMaintenances {
                 > replicas;
     }
 
-    /** A primary that has a maintenance hands its vote over. The others go down with their workers. */
-    private Optional<String> withoutMajority(Set<NodeId> theirs, List<Peer> strangers) {
-        Set<NodeId> down = new HashSet<>(theirs);
+    /**
+     * Returns the message of the wait if the majority of the primaries would be lost. A primary that has its own
+     * maintenance does not count as lost, because it hands its shard over first. All other primaries on those workers
+     * count as lost.
+     */
+    private Optional<String> withoutMajority(Set<NodeId> otherNodes, List<Peer> ofOtherWorkers) {
+        Set<NodeId> down = new HashSet<>(otherNodes);
         down.addAll(question.away().down());
         question.moving().home().ifPresent(down::remove);
         question.others().peers().stream()
@@ -120,10 +131,13 @@ final class ConflictingMaintenances {
         return view.survivableFailures(down) >= 0
                 ? Optional.empty()
                 : Optional.of(
-                        waitingFor(strangers) + ". Together they would take away the majority of the voting primaries");
+                        waitingFor(ofOtherWorkers) + ". Together they would take away the majority of the voting primaries");
     }
 
-    /** Returns the node of a maintenance, and the others on the worker that it asks for. */
+    /**
+     * Returns the node of another maintenance. If that maintenance takes a whole worker down, all nodes on the worker
+     * are returned too.
+     */
     private Stream<NodeId> leavingWith(Peer peer) {
         Optional<String> worker = peer.machine()
                 .or(() -> peer.node().flatMap(view::member).flatMap(Member::machine))

@@ -12,19 +12,28 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Lists the gates that can block a step in each phase of a maintenance. All gates are always evaluated and reported. A new gate blocks only
- * in the phases that list it here.
+ * Lists the safety checks (gates) that can block a step in each phase of a maintenance. All gates are always evaluated
+ * and reported. A new gate blocks only in the phases that list it here.
  */
 public enum Moment {
     /** Before a maintenance begins, and before each of its steps that changes the cluster. */
     STEP(ClusterHealthy, QuorumSafe, RedundancyKept, CapacityAvailable, CommandsPermitted, NoOtherOperation),
-    /** The slots of a node have no target yet. RedundancyKept is left out, because it would count the node as their only copy. */
+    /**
+     * The operator has not chosen the targets for a node's slots yet. RedundancyKept is left out, because it would
+     * count the node as the only copy of these slots.
+     */
     SLOT_PLANNING(ClusterHealthy, QuorumSafe, CapacityAvailable, CommandsPermitted, NoOtherOperation),
     /** No replica can take over. RedundancyKept is left out, because the missing replica is the more useful reason to report. */
     NO_ELIGIBLE_REPLICA(ClusterHealthy, QuorumSafe, CapacityAvailable, CommandsPermitted, NoOtherOperation),
-    /** A slot migration of this maintenance is unfinished. It continues without waiting for other maintenances. */
+    /**
+     * A slot migration of this maintenance is unfinished. The migration continues without waiting for other
+     * maintenances.
+     */
     OWN_SLOTS_OPEN(ClusterHealthy, QuorumSafe, RedundancyKept, CapacityAvailable, CommandsPermitted),
-    /** Before someone else's unfinished slot migration is completed, which makes the cluster healthy again. */
+    /**
+     * The operator is about to complete somebody else's unfinished slot migration. ClusterHealthy is left out, because
+     * only that step makes the cluster healthy again.
+     */
     FOREIGN_SLOTS_OPEN(QuorumSafe, CapacityAvailable, CommandsPermitted, NoOtherOperation),
     /** Before the node returns to service. Quorum and redundancy are checked before each later step. */
     OPENING(ClusterHealthy, CapacityAvailable, CommandsPermitted, NoOtherOperation),

@@ -7,15 +7,16 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Operations of others in the cluster that are running or not undone yet.
+ * Describes what other maintenances, controllers and people are doing in a cluster, or have changed and not undone yet.
  *
- * @param peers other maintenances of this cluster
- * @param lent spare nodes that other maintenances use as replicas, and will return to their former roles
- * @param guests slots that other maintenances migrate away, and will migrate back when they end
- * @param rollouts running updates of the cluster's pods by their owner
- * @param takeovers running or recent failovers that this operator did not start
- * @param away the replicas of the maintenance's own node that other maintenances or drains keep away
- * @param emptyPods the pods of the cluster's controllers whose servers are empty, and are no members
+ * @param peers the other maintenances of this cluster
+ * @param lent the spare nodes that other maintenances use as replicas, and will return to their former roles
+ * @param guests the slots that other maintenances migrate away, and will migrate back when they end
+ * @param rollouts the running rolling updates of the cluster's pods
+ * @param takeovers the running or recent failovers that this operator did not start
+ * @param away the replicas of this maintenance's node that are unavailable because of other maintenances or drains
+ * @param emptyPods the pods that belong to the cluster's controllers, but whose servers are empty and are not cluster
+ *     members
  */
 public record OtherOperations(
         List<Peer> peers,
@@ -42,7 +43,10 @@ public record OtherOperations(
         this(peers, lent, guests, rollouts, takeovers, List.of(), Set.of());
     }
 
-    /** Returns a copy with other maintenances, and with what these have taken. */
+    /**
+     * Returns a copy with other maintenances, with the spares that they have borrowed and the slots that they have
+     * moved.
+     */
     public OtherOperations with(List<Peer> others, Set<NodeId> spares, SlotRanges movedSlots) {
         return new OtherOperations(others, spares, movedSlots, rollouts, takeovers, away, emptyPods);
     }

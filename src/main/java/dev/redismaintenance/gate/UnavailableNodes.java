@@ -8,7 +8,8 @@ import java.util.TreeSet;
  * The nodes that the safety checks count as unavailable.
  *
  * @param down nodes that may go down at any moment, so that an election must succeed without them
- * @param leaving those nodes, and all whose pods are about to leave their worker; they do not count as copies of a shard
+ * @param leaving the nodes in {@code down}, and all nodes whose pods are about to be evicted. These nodes do not count
+ *     as copies of a shard
  */
 public record UnavailableNodes(Set<NodeId> down, Set<NodeId> leaving) {
     public UnavailableNodes {

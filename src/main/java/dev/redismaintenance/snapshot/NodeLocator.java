@@ -15,14 +15,16 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Finds the pod of the node that a snapshot recorded. Usually the pod still has the recorded name. Deployments and many custom controllers
- * recreate a pod under another name, with or without its volume. The candidates are then, in this order:
+ * Finds the pod of the node that a snapshot recorded. Usually the pod still has the recorded name. Deployments and many
+ * custom controllers recreate a pod under another name, with or without its volume. The candidates are then, in this
+ * order:
+ *
  * <ol>
  * <li>the pod whose server has the recorded node id;</li>
- * <li>the pod with the mark of this maintenance, so that an earlier choice stays;</li>
+ * <li>the pod that this maintenance has already marked, so that an earlier choice is kept;</li>
  * <li>the pod with the recorded volume claims;</li>
- * <li>a pod of the same controller that holds no other node of the recorded cluster. Several such pods cannot be distinguished, so the
- * first by name is taken.</li>
+ * <li>a pod of the same controller that holds no other node of the recorded cluster. Several such pods cannot be
+ *     distinguished, so the first by name is taken.</li>
  * </ol>
  */
 public final class NodeLocator {
@@ -40,8 +42,10 @@ public final class NodeLocator {
     }
 
     /**
-     * @param snapshot must be readable
-     * @param nodeIds  returns the node id of a pod's server, or empty if it has not been asked
+     * Returns the pod of the snapshot's node, or empty if no pod fits.
+     *
+     * @param snapshot a snapshot whose placement is readable
+     * @param nodeIds returns the node id of a pod's server, or empty if the operator has not asked that server
      */
     public static Optional<PodFacts> of(
             Snapshot snapshot, Collection<PodFacts> pods, Function<String, Optional<NodeId>> nodeIds) {
@@ -84,7 +88,10 @@ public final class NodeLocator {
         return !recorded.volumes().isEmpty() && pod.volumes().containsAll(recorded.volumes());
     }
 
-    /** The controller counts only for a node without volumes, because any other node comes back with its volumes. */
+    /**
+     * Returns whether the pod has the recorded controller. The controller identifies only a node without volumes,
+     * because any other node comes back with its volumes.
+     */
     private boolean hasController(PodFacts pod) {
         return recorded.volumes().isEmpty()
                 && !sameStatefulSet(pod.name(), recorded.podName())

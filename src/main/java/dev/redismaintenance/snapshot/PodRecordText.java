@@ -8,8 +8,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The text of a {@link PodRecord}: comma-separated {@code UID=WORKER}, each followed by {@code /visits} and {@code /superseded} if that
- * holds. The replaced snapshots follow after a semicolon.
+ * Writes and reads the stored text of a {@link PodRecord}. The text is a comma-separated list of {@code UID=WORKER}. An
+ * entry is followed by {@code /visits} and {@code /superseded} if these flags are set. The names of the replaced
+ * snapshots follow after a semicolon.
  */
 public final class PodRecordText {
 

@@ -12,14 +12,19 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Makes the one snapshot that replaces the snapshot of a pod when that pod leaves a second time. */
+/**
+ * Builds the snapshot that replaces a pod's earlier snapshot when the pod enters a second maintenance before the first
+ * has ended.
+ */
 public final class SnapshotRenewal {
 
     private SnapshotRenewal() {}
 
     /**
-     * @param requests those that still use the earlier snapshot
-     * @param present how the cluster stands now, recorded for the new request
+     * Merges the present state of the cluster into the earlier snapshot.
+     *
+     * @param requests the requests that still use the earlier snapshot
+     * @param present the present placement of the cluster, recorded for the new request
      */
     public static Snapshot of(Snapshot earlier, List<PodRecord.Entry> requests, Placement present) {
         List<PodRecord.Entry> added = List.of(PodRecord.Entry.on(present.activation(), present.machine()));
@@ -37,7 +42,10 @@ public final class SnapshotRenewal {
         return merge(earlier, requests, later, added);
     }
 
-    /** Version 0.2.0 stored the later snapshot beside the earlier one. */
+    /**
+     * Merges two snapshots of one pod. This also serves to upgrade from version 0.2.0, which stored the later snapshot
+     * beside the earlier snapshot.
+     */
     public static Snapshot merge(
             Snapshot earlier, List<PodRecord.Entry> requests, Snapshot later, List<PodRecord.Entry> added) {
         Placement before = earlier.placement().orElseThrow();
@@ -77,7 +85,8 @@ public final class SnapshotRenewal {
                 .flatMap(List::stream)
                 .distinct()
                 .toList();
-        // a pod can return to the files of its first ID, which stays in the list then
+        // the node's present ID is dropped only from the end of the list. A pod can restart with the files of its first
+        // ID, and that ID then stays in the list
         boolean hasLastId =
                 ids.get(ids.size() - 1).equals(later.placement().orElseThrow().node());
         return hasLastId ? ids.subList(0, ids.size() - 1) : ids;

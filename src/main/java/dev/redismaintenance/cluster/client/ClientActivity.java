@@ -4,12 +4,13 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What {@code INFO} says about the clients of a server. These counters tell whether a costly {@code CLIENT LIST} can find anything.
+ * Holds what {@code INFO} says about the clients of a server. The counters tell whether a costly {@code CLIENT LIST}
+ * can find anything.
  *
- * @param connected includes the connection that asks
- * @param redirections changes whenever the server has turned a command away because it does not own the slot
- * @param traits those of its connections; they are listed only for a dry run
- * @param failure why they could not be listed
+ * @param connected the number of client connections, including the operator's own connection
+ * @param redirections a counter that changes whenever the server rejects a command because it does not own the slot
+ * @param traits what the server's connections do. The operator lists the connections for this purpose only in a dry run
+ * @param failure why the operator could not list the connections
  */
 public record ClientActivity(
         long connected,
@@ -19,7 +20,10 @@ public record ClientActivity(
         Set<ClientTrait> traits,
         Optional<String> failure) {
     public static final ClientActivity NONE = new ClientActivity(0, 0, 0, 0);
-    /** A line of {@code CLIENT LIST} has up to 425 bytes (measured, Redis 8.8), so this many make an answer of 13 MB. */
+    /**
+     * The operator lists at most this many connections. A line of {@code CLIENT LIST} has up to 425 bytes (measured,
+     * Redis 8.8), so the answer can reach 13 MB.
+     */
     public static final int MOST_LISTED = 30_000;
 
     public ClientActivity {

@@ -5,6 +5,6 @@ import java.util.Optional;
 /**
  * The pod from which a client connects.
  *
- * @param workload the kind and name of its controller
+ * @param workload the kind and name of the pod's controller
  */
 public record ClientPod(String namespace, String name, Optional<String> workload) {}

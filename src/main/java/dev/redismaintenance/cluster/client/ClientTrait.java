@@ -5,7 +5,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** What a connection does that makes its application notice a maintenance. */
+/** A behaviour of a client connection that makes its application notice a maintenance. */
 public enum ClientTrait {
     READS_FROM_REPLICAS,
     BLOCKS,
@@ -14,7 +14,10 @@ public enum ClientTrait {
     /** Lettuce 6 does not refresh its slot map unless it is told to (measured, 6.6.0). */
     LETTUCE_6;
 
-    /** A worker that repeats one of these is not blocked at every moment. */
+    /**
+     * The blocking commands. A client that runs one of them in a loop is not blocked at every moment, so the name of
+     * its last command counts, and not its flag.
+     */
     private static final Set<String> BLOCKING =
             Set.of("blpop", "brpop", "blmove", "blmpop", "brpoplpush", "bzpopmin", "bzpopmax", "bzmpop");
 

@@ -8,9 +8,9 @@ import java.util.regex.Pattern;
 /**
  * Decides from two server versions whether one server can read the data of the other.
  *
- * <p>Each migrated key and each full copy carries its RDB version, and no server reads a newer one. According to {@code rdb.h}, Redis 7.0
- * has version 10, 7.2 has 11, and 7.4 and 8.0 have 12. Valkey 7.2 to 8.1 have 11. Valkey 9.0 and 9.1 have 80 and cannot read 12 to 79. Each
- * later release is assumed to have a new format.
+ * <p>Each migrated key and each full copy carries its RDB version, and no server reads a newer RDB version than its
+ * own. According to {@code rdb.h}, Redis 7.0 has version 10, 7.2 has 11, and 7.4 and 8.0 have 12. Valkey 7.2 to 8.1
+ * have 11. Valkey 9.0 and 9.1 have 80 and cannot read 12 to 79. Each later release is assumed to have a new format.
  *
  * @param flavour {@code redis} or {@code valkey}
  * @param release major and minor version: 804 is 8.4
@@ -19,9 +19,9 @@ public record DataFormat(String flavour, int release) {
     private static final Pattern VERSION = Pattern.compile("(\\d{1,4})\\.(\\d{1,2})\\b.*");
     private static final int MAJOR = 100;
     private static final String VALKEY = "valkey";
-    /** The last release whose format both families read. */
+    /** The last version whose data format both Redis and Valkey read. */
     private static final int COMMON = 702;
-    /** The releases that introduced a new format, and the last release whose format is known. */
+    /** The Redis versions that introduced a new data format, and the last version whose format is known. */
     private static final Formats OF_REDIS = new Formats(List.of(700, COMMON, 704), 800);
 
     private static final Formats OF_VALKEY = new Formats(List.of(COMMON, 900), 901);

@@ -2,7 +2,10 @@ package dev.redismaintenance.cluster.node;
 
 import java.util.List;
 
-/** The commands without which a maintenance still works, but checks, restores or saves less. */
+/**
+ * Lists the optional ACL permissions of the operator's Redis user. Without such a permission a maintenance still works,
+ * but it checks, restores or saves less.
+ */
 public enum OptionalPermission {
     ACL_DRYRUN(
             "acl|dryrun",
@@ -55,7 +58,10 @@ public enum OptionalPermission {
         return right;
     }
 
-    /** Returns whether its command may simply be tried, because a refusal half-way loses nothing. */
+    /**
+     * Returns whether the operator may try the command when {@code ACL DRYRUN} cannot confirm the permission. That is
+     * safe if nothing is lost when the server refuses the command in the middle of a maintenance.
+     */
     public boolean mayBeTried() {
         return this != ACL_DRYRUN && this != FUNCTION_LOAD && this != BGSAVE;
     }

@@ -3,11 +3,12 @@ package dev.redismaintenance.cluster.node;
 import java.util.Optional;
 
 /**
- * Whether a server can write to its disk.
+ * Tells whether a server can write to its disk.
  *
- * @param trouble the {@code INFO} field that shows a failed write; the server then refuses client writes, or would as a primary
- * @param ended the server exited on {@code CONFIG SET}, as it does when it cannot write its {@code nodes.conf}
- * @param lastSaveFailed its last background save has failed, whether or not that stops writes
+ * @param trouble the {@code INFO} field that shows a failed write. The server then refuses client writes, or would
+ *     refuse them as a primary
+ * @param ended whether the server exited on {@code CONFIG SET}, as it does when it cannot write its {@code nodes.conf}
+ * @param lastSaveFailed whether the server's last background save has failed, even if the server still accepts writes
  */
 public record Persistence(Optional<String> trouble, boolean ended, boolean lastSaveFailed) {
     public static final Persistence SOUND = new Persistence(Optional.empty(), false, false);
@@ -15,8 +16,9 @@ public record Persistence(Optional<String> trouble, boolean ended, boolean lastS
     private static final String LAST_SAVE = "rdb_last_bgsave_status:";
 
     /**
-     * Follows {@code writeCommandsDeniedByDiskError} in the servers' code. A server accepts writes after a failed save if it has no save
-     * points, or if {@code stop-writes-on-bgsave-error} is off.
+     * Decides whether a disk error stops writes, by the same rule as {@code writeCommandsDeniedByDiskError} in the
+     * servers' code. A server accepts writes after a failed save if it has no save points, or if
+     * {@code stop-writes-on-bgsave-error} is off.
      *
      * @param lastSave {@code rdb_last_bgsave_status}
      * @param lastAppend {@code aof_last_write_status}, if the server has an append-only file
@@ -34,7 +36,11 @@ public record Persistence(Optional<String> trouble, boolean ended, boolean lastS
         return new Persistence(Optional.of(field + FAILED), false, field.equals(LAST_SAVE));
     }
 
-    /** The status is also {@code err} if the child process was killed, as for lack of memory ({@code backgroundSaveDoneHandlerDisk}). */
+    /**
+     * Returns whether a failed background save stops writes. The disk need not be the cause: the server also reports
+     * {@code err} if its child process was killed, for example for lack of memory
+     * ({@code backgroundSaveDoneHandlerDisk}).
+     */
     public boolean saveFailed() {
         return trouble.filter(field -> field.startsWith(LAST_SAVE)).isPresent();
     }

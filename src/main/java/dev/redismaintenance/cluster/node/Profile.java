@@ -7,20 +7,22 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * What a server has of its own, apart from its settings. Replication and slot migration carry none of it over, except that a full copy
- * replaces the function libraries.
+ * Describes the users, modules, function libraries and clients of one server. Replication and slot migration do not
+ * carry these over to another server, except that a full copy replaces the function libraries.
  *
- * @param users the names of its ACL users; empty if they may not be read
- * @param modules the names of its modules
- * @param connections those that count against {@code maxclients}: of clients and of the cluster bus
+ * @param users the names of the server's ACL users; empty if the operator may not read them
+ * @param modules the names of the server's modules
+ * @param connections the number of connections that count against {@code maxclients}, from clients and from the cluster
+ *     bus
  * @param databasesInUse one more than the number of the highest database with keys
  * @param hasPrimaryAuth whether {@code masterauth} is set; the value is never kept
- * @param libraries a digest of each function library by its name, or {@link #CODE_NOT_READ}; empty if there are libraries that may not be
- *     listed
+ * @param libraries for the name of each function library, a digest of its code or {@link #CODE_NOT_READ}. The Optional
+ *     is empty if the server has libraries that the operator may not list
  * @param denied the optional permissions that the operator lacks on this server
- * @param usage what its clients use; read only if another node lacks one of its users or modules
- * @param clients the counters of its clients
- * @param credentials those with which the operator has read it
+ * @param usage the users and modules that clients use. The operator reads this only if another node lacks a user or a
+ *     module of this server
+ * @param clients the server's counters about its clients
+ * @param credentials the credentials with which the operator has connected to the server
  */
 public record Profile(
         Optional<Set<String>> users,
@@ -33,7 +35,7 @@ public record Profile(
         Usage usage,
         ClientActivity clients,
         Credentials credentials) {
-    /** A server as it is installed. */
+    /** The profile of a freshly installed server. */
     public static final Profile PLAIN = new Profile(
             Optional.of(Set.of("default")),
             Set.of(),
@@ -48,10 +50,11 @@ public record Profile(
     public static final String CODE_NOT_READ = "";
 
     /**
-     * Numbers that let decisions compare secrets without seeing one. Servers with different secrets have different numbers; 0 is unknown.
+     * Identifies a server's secrets by numbers, so that the planners can compare secrets without seeing them. Different
+     * secrets have different numbers, and 0 means unknown.
      *
-     * @param password that of the default user
-     * @param authority the certificate authority that vouches for the server
+     * @param password the number of the default user's password
+     * @param authority the number of the certificate authority that vouches for the server
      */
     public record Credentials(int password, int authority) {
         public static final Credentials UNKNOWN = new Credentials(0, 0);
@@ -135,7 +138,10 @@ public record Profile(
                 credentials);
     }
 
-    /** Returns whether the server tells what the operator's user may run. */
+    /**
+     * Returns whether the operator knows which commands its Redis user may run. It needs {@code ACL DRYRUN} to find
+     * that out.
+     */
     public boolean hasKnownPermissions() {
         return !denied.contains(OptionalPermission.ACL_DRYRUN);
     }

@@ -2,15 +2,18 @@ package dev.redismaintenance.cluster.node;
 
 import dev.redismaintenance.cluster.NodeId;
 
-/** One process of a server, as it was seen. A restart changes the run ID, and {@code CLUSTER RESET HARD} only the node ID. */
+/**
+ * Records that the operator has seen one process of a server, and which place that server had in its cluster. A restart
+ * changes the run ID. {@code CLUSTER RESET HARD} changes only the node ID.
+ */
 public record ServerRun(NodeId node, String runId, Standing standing) {
-    /** What the server was in its cluster. */
+    /** The place that the server had in its cluster. */
     public enum Standing {
         PRIMARY,
         REPLICA,
-        /** Somebody had made it a replica of another shard. */
+        /** Somebody had made the server a replica of another shard. */
         MOVED,
-        /** It knew no other node, and the others had forgotten it. */
+        /** The server knew no other node, and the other nodes had forgotten the server. */
         REMOVED
     }
 

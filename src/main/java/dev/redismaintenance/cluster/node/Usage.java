@@ -4,11 +4,12 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Which of the users and modules that were asked about are in use on a server.
+ * Lists the ACL users and modules that are in use on a server. Only the users and modules that the operator asked about
+ * are listed.
  *
- * @param users those with which a client is connected
- * @param modules those of which a command has run since the statistics were reset
- * @param failure why the server could not be asked; all that were asked about then count as in use
+ * @param users the users as whom at least one client is connected
+ * @param modules the modules whose commands have run since the server's statistics were reset
+ * @param failure why the operator could not ask the server. All users and modules in question then count as in use
  */
 public record Usage(Set<String> users, Set<String> modules, Optional<String> failure) {
     public static final Usage NONE = new Usage(Set.of(), Set.of());

@@ -5,9 +5,10 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Whether a pod was asked to leave, and whether it may.
+ * Tells whether somebody has asked to stop a pod, and whether the pod's label allows the stop.
  *
- * @param admitted when the webhook last began to admit an eviction. The API server may delete the pod some seconds after that
+ * @param admitted when the webhook last began to admit an eviction of the pod. The API server may delete the pod some
+ *     seconds later
  */
 public record DisruptionApproval(Optional<LeaveRequest> request, Label label, Optional<Instant> admitted) {
 
@@ -15,19 +16,21 @@ public record DisruptionApproval(Optional<LeaveRequest> request, Label label, Op
             new DisruptionApproval(Optional.empty(), Label.NONE, Optional.empty());
 
     /**
-     * The API server asks the webhook once, and may then repeat a conflict at a budget for ten seconds ({@code EvictionsRetry} in
-     * {@code eviction.go}). The rest covers the webhook's call, and the age of a note that is not written again.
+     * How long an admitted eviction may still delete the pod. The API server asks the webhook once, and then retries
+     * for up to ten seconds if its update of a PodDisruptionBudget conflicts ({@code EvictionsRetry} in
+     * {@code eviction.go}). The other five seconds cover the webhook's call, and the fact that the webhook does not
+     * renew a recent time of admission.
      */
     private static final Duration EVICTION_TIME = Duration.ofSeconds(15);
 
-    /** Who has set the label that lets the pod go. */
+    /** Tells who has set the label {@code redis-maintenance.dev/drainable}, which allows the pod to stop. */
     public enum Label {
         NONE,
-        /** The operator has, for a pod in maintenance. */
+        /** The operator has set the label on a pod that is in maintenance. */
         MAINTENANCE,
-        /** The operator has, for a pod without a mark that has nothing to hand over. */
+        /** The operator has set the label on a pod that is not in maintenance and has nothing to hand over. */
         UNNEEDED,
-        /** Somebody else has. The operator neither checks nor removes it. */
+        /** Somebody else has set the label. The operator neither checks nor removes such a label. */
         OVERRIDE
     }
 
@@ -35,7 +38,7 @@ public record DisruptionApproval(Optional<LeaveRequest> request, Label label, Op
         return label != Label.NONE;
     }
 
-    /** Returns whether the label is the operator's. */
+    /** Returns whether the operator itself has set the label, and so has confirmed that the pod may stop. */
     public boolean released() {
         return label == Label.MAINTENANCE || label == Label.UNNEEDED;
     }

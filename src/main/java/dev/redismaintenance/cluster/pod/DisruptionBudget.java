@@ -4,13 +4,14 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A PodDisruptionBudget that selects pods of servers.
+ * A PodDisruptionBudget that selects Redis pods.
  *
- * @param pods those that it selects once they are released; for the closed budget, before that
- * @param closed it is the budget that leaves released pods out
- * @param counts empty until its controller has seen its present spec
- * @param evictsUnready an unready pod may go whatever the counts are
- * @param owner the resource whose operator would undo a change of the budget
+ * @param pods the pods that the budget selects once they are released. For the closed budget, these are the pods that
+ *     it selects before they are released
+ * @param closed whether this is the closed budget, which blocks all evictions and does not select released pods
+ * @param counts the status of the budget; empty until the disruption controller has seen the budget's present spec
+ * @param evictsUnready whether an unready pod may be evicted whatever the counts are
+ * @param owner the resource of another operator that owns the budget, and would undo a change of it
  */
 public record DisruptionBudget(
         String namespace,

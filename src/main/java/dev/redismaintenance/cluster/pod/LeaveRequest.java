@@ -3,16 +3,19 @@ package dev.redismaintenance.cluster.pod;
 import java.time.Instant;
 
 /**
- * Somebody has tried to stop the pod, and the webhook has refused that for now.
+ * Records that somebody has tried to stop a pod, and that the webhook has refused the attempt for now.
  *
  * @param at the time of the last recorded attempt
  */
 public record LeaveRequest(Kind kind, Instant at) {
-    /** What has asked the pod to leave. The names are stored in annotations and labels. */
+    /** The kind of request that would stop the pod. The names are stored in annotations and labels. */
     public enum Kind {
-        /** An eviction from a worker that is cordoned or marked for removal. It concerns the whole worker. */
+        /**
+         * An eviction from a worker that is cordoned or marked for removal. Such an eviction starts a maintenance of
+         * the whole worker.
+         */
         Drain,
-        /** Any other eviction, such as one of the vertical pod autoscaler. */
+        /** Any other eviction, such as an eviction by the vertical pod autoscaler. */
         Eviction,
         /** The rolling update of the pod's StatefulSet. */
         Update,
@@ -20,7 +23,7 @@ public record LeaveRequest(Kind kind, Instant at) {
         Deletion,
         /** A resize in place that restarts the server. */
         Resize,
-        /** The StatefulSet removes the pod for good. */
+        /** A scale-down of the StatefulSet removes the pod permanently. */
         ScaleDown;
 
         /** Returns whether the request waits only for a failover. The webhook itself creates the maintenance for such a request. */

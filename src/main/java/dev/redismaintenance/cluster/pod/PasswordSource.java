@@ -3,14 +3,19 @@ package dev.redismaintenance.cluster.pod;
 import java.util.Optional;
 
 /**
- * A key of a Secret from which a container may take its server's password. It holds names only, so the pod cache can keep it.
+ * Names a key of a Secret from which a container may take its server's password. The record holds no secret value, so
+ * the pod cache can keep it.
  *
- * @param usedAs  the environment variable or the file by which the container receives it
- * @param certain the pod names this key; otherwise it takes all keys of the Secret, which need not have this one
- * @param user    the user to whom the password may belong instead of the default user
+ * @param usedAs the environment variable or the file through which the container receives the value
+ * @param certain true if the pod names this key. False if the pod takes all keys of the Secret, and the key may not
+ *     exist
+ * @param user the ACL user to whom the password may belong instead of the default user
  */
 public record PasswordSource(String usedAs, String secret, String key, boolean certain, Optional<User> user) {
-    /** The name of an ACL user, as a variable of the container has it. */
+    /**
+     * The name of an ACL user from an environment variable of the container: either a literal value or a key of a
+     * Secret.
+     */
     public sealed interface User {
         record Named(String name) implements User {}
 

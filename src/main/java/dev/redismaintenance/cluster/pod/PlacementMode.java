@@ -6,11 +6,11 @@ import java.util.stream.Stream;
 
 /** What the owner of a cluster allows the operator to do about its placement. */
 public enum PlacementMode {
-    /** The operator only reports. */
+    /** The operator only reports a risky placement, and changes nothing. */
     KEEP,
-    /** The operator fails over, which copies nothing. */
+    /** The operator may fail shards over, which copies no data. */
     FAILOVER,
-    /** The operator also attaches replicas to other shards. */
+    /** The operator may also attach replicas to other shards. */
     REPAIR;
 
     public static final String ANNOTATION = "redis-maintenance.dev/placement";

@@ -1,11 +1,12 @@
 package dev.redismaintenance.cluster.pod;
 
 /**
- * Whether a pod could run on another Kubernetes Node.
+ * Tells whether a pod could run on another worker.
  *
- * @param message        the text for users: the obstacle and its fix, or else the Kubernetes Nodes that could take the pod
- * @param fitsNewMachine no present Kubernetes Node takes the pod, but a new one like its own would
- * @param autoscaled     the Kubernetes Nodes show that an autoscaler runs
+ * @param message the text for users: the obstacle and its fix, or else the workers that could take the pod
+ * @param fitsNewMachine whether no existing worker can take the pod, but a new worker like the pod's present worker
+ *     could
+ * @param autoscaled whether the workers show that an autoscaler runs
  */
 public record ReschedulingVerdict(Kind kind, String message, boolean fitsNewMachine, boolean autoscaled) {
     public ReschedulingVerdict(Kind kind, String message) {
@@ -14,13 +15,13 @@ public record ReschedulingVerdict(Kind kind, String message, boolean fitsNewMach
 
     public enum Kind {
         POSSIBLE,
-        /** A volume of the pod exists on its present machine only. */
+        /** A volume of the pod exists on its present worker only. */
         VOLUME_BOUND,
-        /** No other Kubernetes Node takes the pod. */
+        /** No other worker can take the pod. */
         NO_MACHINE
     }
 
-    /** Returns whether a present Kubernetes Node takes the pod, or an autoscaler will add one that does. */
+    /** Returns whether an existing worker can take the pod, or an autoscaler will add such a worker. */
     public boolean expected() {
         return possible() || (fitsNewMachine && autoscaled);
     }

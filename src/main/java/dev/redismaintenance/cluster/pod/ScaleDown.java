@@ -1,9 +1,10 @@
 package dev.redismaintenance.cluster.pod;
 
 /**
- * How a StatefulSet removes a pod for good.
+ * Describes the scale-down with which a StatefulSet removes a pod permanently.
  *
- * @param toZero        it keeps no pod
- * @param deletesClaims the claims go with the pod, by {@code persistentVolumeClaimRetentionPolicy.whenScaled}
+ * @param toZero whether the StatefulSet keeps no pod at all
+ * @param deletesClaims whether the pod's volume claims are deleted too
+ *     ({@code persistentVolumeClaimRetentionPolicy.whenScaled})
  */
 public record ScaleDown(boolean toZero, boolean deletesClaims) {}

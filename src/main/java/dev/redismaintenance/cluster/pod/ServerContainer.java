@@ -3,12 +3,12 @@ package dev.redismaintenance.cluster.pod;
 import java.util.Optional;
 
 /**
- * The container of a pod's server.
+ * Describes the container that runs the Redis server of a pod.
  *
- * @param name empty if the pod's spec leaves open which one it is
- * @param awaitsPeers it starts its server only when the DNS names of all other pods resolve
- * @param mayHaveData its files may hold data of its server, as far as the status of the pod tells
- * @param writesVolume it can write to a volume of any kind, also an emptyDir
+ * @param name the name of the container; empty if the pod's spec does not show which container runs the server
+ * @param awaitsPeers whether the container starts its server only when the DNS names of all other pods resolve
+ * @param mayHaveData whether the container's files may hold data of the server, as far as the status of the pod tells
+ * @param writesVolume whether the container can write to a volume of any kind, including an emptyDir
  */
 public record ServerContainer(
         String namespace,

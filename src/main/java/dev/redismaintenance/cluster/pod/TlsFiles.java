@@ -6,10 +6,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The files with which a pod's server speaks TLS. It holds names only, so the pod cache can keep it.
+ * Names the TLS files of a pod's server. The record holds no file contents, so the pod cache can keep it.
  *
- * @param authorities the directory {@code tls-ca-cert-dir}; all its keys count
- * @param encryptedKey the server needs a passphrase for its key
+ * @param authorities the directory {@code tls-ca-cert-dir}. All keys of a Secret that is mounted there count
+ * @param encryptedKey whether the server needs a passphrase for its private key
  */
 public record TlsFiles(
         Optional<File> authority,
@@ -17,15 +17,22 @@ public record TlsFiles(
         Optional<File> certificate,
         Optional<File> key,
         boolean encryptedKey) {
-    /** OpenSSL reads only files with such a name from a directory of authorities: the hash of the subject, and a number. */
+    /**
+     * Matches the only file names that OpenSSL reads from a directory of certificate authorities: the hash of the
+     * subject, a dot and a number.
+     */
     public static final Pattern HASHED_NAME = Pattern.compile("[0-9a-f]{8}\\.\\d+");
-    /** Stands for all keys of a Secret that have such a name. No key can contain this character. */
+    /** Stands for all keys of a Secret that match {@link #HASHED_NAME}. No real key can contain this character. */
     public static final String HASHED_KEYS = "*";
 
     public static final TlsFiles NONE =
             new TlsFiles(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), false);
 
-    /** @param keys those of Secrets that may be mounted at the path, the likeliest first */
+    /**
+     * A file in the container.
+     *
+     * @param keys the keys of Secrets that may be mounted at the path, the likeliest first
+     */
     public record File(String path, List<PasswordSource> keys) {
         public File {
             keys = List.copyOf(keys);

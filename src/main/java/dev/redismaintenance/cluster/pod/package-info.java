@@ -1,2 +1,2 @@
-/** What Kubernetes reports about a server's pod and its Kubernetes Node. */
+/** What Kubernetes reports about a server's pod and its worker. */
 package dev.redismaintenance.cluster.pod;

@@ -5,6 +5,6 @@ public enum KeyLoss {
     NONE,
     /** Keys that a full server evicts by its own policy. */
     EVICTED,
-    /** Also migrated keys for which the target has no room. */
+    /** Evicted keys, and also migrated keys for which the target has no room. */
     DROPPED
 }

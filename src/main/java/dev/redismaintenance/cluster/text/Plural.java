@@ -9,7 +9,11 @@ public final class Plural {
 
     private Plural() {}
 
-    /** @param noun in the singular; its plural ends with {@code s} */
+    /**
+     * Returns the number with its noun.
+     *
+     * @param noun the singular of a noun that forms its plural with {@code s}
+     */
     public static String of(long number, String noun) {
         return number + " " + noun + (number == 1 ? "" : "s");
     }

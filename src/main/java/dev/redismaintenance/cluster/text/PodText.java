@@ -1,6 +1,9 @@
 package dev.redismaintenance.cluster.text;
 
-/** Formats a message about a pod, so that it begins with the name of the pod and has it there only once. */
+/**
+ * Formats a message about a pod, so that the message begins with the name of the pod, and does not begin with that name
+ * twice.
+ */
 public final class PodText {
     private PodText() {}
 
@@ -8,7 +11,11 @@ public final class PodText {
         return about(pod, "", message);
     }
 
-    /** @param remark follows the name, such as {@code " (1 of 2)"} */
+    /**
+     * Returns the message with the name of the pod in front.
+     *
+     * @param remark a text that follows the name of the pod, such as {@code " (1 of 2)"}
+     */
     public static String about(String pod, String remark, String message) {
         String subject = "pod " + pod;
         boolean named = message.startsWith(subject + ":") || message.startsWith(subject + " ");

@@ -11,11 +11,13 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Gives a new placement of a pod all that its earlier placement has still to restore: the role, the workers, the shards of the replicas,
- * and the settings.
+ * Builds the placement to record when a pod enters a second maintenance before its first maintenance has been restored.
+ * The result is the present placement, plus everything that the earlier placement still has to restore: the pod's role,
+ * the workers, the shards of the replicas, and the settings.
  *
- * <p>The earlier placement cannot serve for a pod that leaves a second time. The pod may have served for hours, and a handover or a
- * migration needs the present node IDs, slots and settings. It also has to know which nodes are down.
+ * <p>The second maintenance cannot simply reuse the earlier placement, because the pod may have served for hours since
+ * then. A handover or a slot migration needs the present node IDs, slots and settings, and has to know which nodes are
+ * down.
  */
 public final class PlacementRenewal {
 
@@ -32,22 +34,24 @@ public final class PlacementRenewal {
     }
 
     /**
-     * @param formerIds those that the node had before it lost its files
-     * @param spares the nodes that the pod has borrowed
-     * @param activation tells the result from both placements
+     * Merges the earlier placement into the present placement.
+     *
+     * @param formerIds the IDs that the node had before it lost its files
+     * @param spares the spare nodes that the pod's maintenance has borrowed
+     * @param activation the ID of the merged placement, which distinguishes it from both inputs
      */
     public static Placement of(
             Placement earlier, Placement present, Set<NodeId> formerIds, List<NodeId> spares, String activation) {
-        return new PlacementRenewal(earlier, present, formerIds, spares).renewed(activation);
+        return new PlacementRenewal(earlier, present, formerIds, spares).merge(activation);
     }
 
-    private Placement renewed(String activation) {
+    private Placement merge(String activation) {
         Map<NodeId, Position> positions =
-                restored(present.positions(), earlier.asOf(Placement.slots(present.positions())));
+                withEarlierRoles(present.positions(), earlier.asOf(Placement.slots(present.positions())));
         Map<NodeId, Position> afterwards =
-                restored(present.withoutMaintenances(), earlier.with(earlier.withoutMaintenances(), Map.of()));
+                withEarlierRoles(present.withoutMaintenances(), earlier.with(earlier.withoutMaintenances(), Map.of()));
         afterwards.values().removeAll(positions.values());
-        // the epoch orders the maintenances of a shard, and this one began with the earlier placement
+        // the epoch orders the maintenances of a shard, and this pod's maintenance began at the earlier epoch
         return new Placement(
                 present.node(),
                 present.podName(),
@@ -66,37 +70,39 @@ public final class PlacementRenewal {
                 present.controller());
     }
 
-    private Map<NodeId, Position> restored(Map<NodeId, Position> now, Placement before) {
-        Map<NodeId, Position> home = new TreeMap<>(now);
-        home.keySet().removeIf(id -> formerIds.contains(id) && !id.equals(present.node()));
+    private Map<NodeId, Position> withEarlierRoles(Map<NodeId, Position> now, Placement before) {
+        Map<NodeId, Position> restored = new TreeMap<>(now);
+        restored.keySet().removeIf(id -> formerIds.contains(id) && !id.equals(present.node()));
         SlotRanges shard = present.shardSlots(present.node());
-        // a node that somebody has attached to another shard stays there
+        // the node gets its earlier role back, unless somebody has attached the node to another shard since
         if (shard.isEmpty() || shard.intersects(before.shardSlots(before.node()))) {
-            Placement.giveBack(home, before.own());
-            follow(home, before.node(), before);
+            Placement.giveBack(restored, before.own());
+            rejoinEarlierShard(restored, before.node(), before);
         }
-        // a spare that has taken the shard over can go home only without it
-        home.putAll(Placement.sparesHome(home, spares, List.of(before)));
-        // only a replica that has followed the node's slots returns from another shard
+        // this comes after the role is given back, because a spare that has taken the shard over can return to its
+        // former shard only once it owns no slots
+        restored.putAll(Placement.sparesHome(restored, spares, List.of(before)));
+        // the other replicas return to their earlier shards. A replica that now belongs to a shard with slots returns
+        // only if the node has no slots, because the replica has then followed the node's migrated slots
         before.positions().keySet().stream()
                 .filter(id -> !id.equals(before.node())
                         && (shard.isEmpty() || present.shardSlots(id).isEmpty()))
-                .forEach(id -> follow(home, id, before));
+                .forEach(id -> rejoinEarlierShard(restored, id, before));
         Map<String, Position> byPod = new HashMap<>();
         before.positions().values().stream()
                 .filter(p -> !p.podName().isEmpty())
                 .forEach(p -> byPod.put(p.podName(), p));
-        home.replaceAll((id, p) ->
+        restored.replaceAll((id, p) ->
                 p.onMachineOf(Optional.ofNullable(before.positions().getOrDefault(id, byPod.get(p.podName())))));
-        return home;
+        return restored;
     }
 
-    private static void follow(Map<NodeId, Position> home, NodeId id, Placement before) {
+    private static void rejoinEarlierShard(Map<NodeId, Position> restored, NodeId id, Placement before) {
         if (before.positions().get(id).role() == Role.REPLICA
-                && home.containsKey(id)
-                && home.get(id).slots().isEmpty()) {
-            Placement.owner(home, before.shardSlots(id))
-                    .ifPresent(primary -> home.put(id, home.get(id).following(Optional.of(primary))));
+                && restored.containsKey(id)
+                && restored.get(id).slots().isEmpty()) {
+            Placement.owner(restored, before.shardSlots(id))
+                    .ifPresent(primary -> restored.put(id, restored.get(id).following(Optional.of(primary))));
         }
     }
 }

@@ -5,21 +5,26 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The requests for which a pod is out of service, stored with the pod's one live snapshot. The snapshot lasts until the last of these
- * requests has ended.
+ * Lists the NodeMaintenances (the requests) that share the snapshot of one pod. The list is stored with that snapshot.
+ * A pod has only one valid snapshot, which is kept until the last of these requests has ended.
  *
- * @param replaces the earlier snapshots of the pod. They no longer count, and are deleted next
+ * @param replaces the names of the pod's earlier snapshots. They are no longer valid, and the operator deletes them
+ *     next
  */
 public record PodRecord(List<Entry> requests, List<String> replaces) {
 
-    /** A snapshot without a record is for the request that took it. */
+    /** Stands for a snapshot without such a list. That snapshot belongs only to the request that took it. */
     public static final PodRecord NONE = new PodRecord(List.of(), List.of());
 
     /**
-     * @param uid that of the pod's NodeMaintenance
-     * @param worker where the pod ran when the request was admitted. That worker counts as down
-     * @param visits the pod had come to that worker during an earlier request, and has its home on another worker
-     * @param superseded the pod has served since, and a later request has taken it out again
+     * One request that uses the snapshot.
+     *
+     * @param uid the UID of the pod's NodeMaintenance
+     * @param worker the worker on which the pod ran when the request began. The safety checks count that worker as down
+     * @param visits whether the pod had only moved to that worker during an earlier request, and originally ran on
+     *     another worker
+     * @param superseded whether the pod has served since this request, and a later request has taken it out of service
+     *     again
      */
     public record Entry(String uid, Optional<String> worker, boolean visits, boolean superseded) {
 
@@ -42,7 +47,7 @@ public record PodRecord(List<Entry> requests, List<String> replaces) {
                 requests.stream().filter(entry -> !entry.uid().equals(uid)).toList(), replaces);
     }
 
-    /** Returns the record after later requests have taken the pod out again. */
+    /** Returns the record after later requests have taken the pod out of service again. */
     public PodRecord followedBy(List<Entry> later, Optional<String> recordedWorker, List<String> replaced) {
         Optional<String> home = requests.stream()
                 .filter(entry -> !entry.visits())

@@ -8,15 +8,19 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What is stored about the repair of a cluster's placement. It is written before each step, so any operator pod can continue.
+ * Holds the stored progress of the repair of a cluster's placement. The operator writes the record before each step, so
+ * that any operator pod can continue the repair.
  *
- * @param change the replicas that are changing their shards
- * @param attempts the recent failovers and changes, the oldest first
+ * @param change the change of replicas that is under way
+ * @param attempts the recent failovers and changes of replicas, the oldest first
  */
 public record RepairRecord(Optional<Change> change, List<Attempt> attempts) {
     public static final RepairRecord NONE = new RepairRecord(Optional.empty(), List.of());
 
-    /** A server gives a failover up after 5 seconds, and holds back the writes for twice as long. */
+    /**
+     * How long a failover may still be under way. The servers give a failover up after 5 seconds, and the primary
+     * pauses writes for twice as long.
+     */
     private static final Duration FAILOVER_TIME = Duration.ofSeconds(10);
 
     private static final Duration REMEMBERED = Duration.ofDays(1);
@@ -27,15 +31,17 @@ public record RepairRecord(Optional<Change> change, List<Attempt> attempts) {
     }
 
     /**
-     * A node becomes the replica of a shard. A slot names a shard, because its primary can change.
+     * The move of a node into a shard, as a replica. A shard is identified by one of its slots, because its primary can
+     * change.
      *
+     * @param slot a slot of the shard that the node joins
      * @param home a slot of the node's former shard; empty for a spare
      */
     public record Move(NodeId node, int slot, Optional<Integer> home) {}
 
-    /** How far a change is. */
+    /** The progress of a change of replicas. */
     public enum Phase {
-        /** No node has got {@code CLUSTER REPLICATE} yet. */
+        /** No node has received {@code CLUSTER REPLICATE} yet. */
         PREPARED,
         FIRST_SENT,
         SECOND_SENT,
@@ -44,11 +50,13 @@ public record RepairRecord(Optional<Change> change, List<Attempt> attempts) {
     }
 
     /**
-     * One move, or two. The second node leaves the shard that the first node joins, and only when the first node is in sync.
+     * A change of replicas, which consists of one or two moves. The second node moves out of the shard that the first
+     * node joins, and it moves only when the first node is in sync.
      *
-     * @param pinned the nodes that have to get {@code cluster-allow-replica-migration yes} back
-     * @param since when the phase began
-     * @param written when the last step was about to be taken
+     * @param pinned the nodes on which the repair sets {@code cluster-allow-replica-migration} to no, and has to set it
+     *     back to yes
+     * @param since when the present phase began
+     * @param written when the record was last stored, which is just before the last step
      */
     public record Change(
             Move first, Optional<Move> second, Phase phase, List<NodeId> pinned, Instant since, Instant written) {
@@ -61,7 +69,12 @@ public record RepairRecord(Optional<Change> change, List<Attempt> attempts) {
         }
     }
 
-    /** @param run the run ID of the node. A server that restarts loses its role without anybody's wish */
+    /**
+     * One failover or change of replicas that the repair has tried.
+     *
+     * @param run the run ID of the node. An attempt after a restart is not counted as a repetition, because the restart
+     *     has taken the node's role, and nobody has undone the repair on purpose
+     */
     public record Attempt(boolean failover, NodeId node, String run, Instant at) {
         public boolean repeats(Attempt other) {
             return failover == other.failover && node.equals(other.node) && run.equals(other.run);
