@@ -14,16 +14,20 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Foresees what PodDisruptionBudgets do to the drain of a worker. This is a pure function.
+ * Predicts whether PodDisruptionBudgets will block the drain of a worker. This is a pure function.
  *
- * <p>An evicted pod that cannot start elsewhere uses the budget up for good. It may keep the others from starting too: an ordered
- * StatefulSet waits for it, and a pod of Bitnami's charts for its DNS name. So the budget must then allow all pods of the worker at once.
+ * <p>An evicted pod that cannot start on another worker counts against the budget for the whole drain. That pod may
+ * also keep the other evicted pods from starting: an ordered StatefulSet waits for the pod, and a pod of Bitnami's
+ * charts waits for its DNS name. The budget must then allow all pods of the worker to be unavailable at once.
  *
- * @param pods those of the namespace's servers, on all workers
- * @param budgets those that the API server applies when these pods are evicted
+ * @param pods the Redis pods of the namespace, on all workers
+ * @param budgets the budgets that the API server applies when these pods are evicted
  */
 public record BudgetForecast(List<PodFacts> pods, List<DisruptionBudget> budgets) {
-    /** Returns the pods of the worker for which it matters whether they can start elsewhere: one of each controller. */
+    /**
+     * Returns the pods of the worker for which the caller has to check whether they can start on another worker. That
+     * matters only if a budget does not allow all pods of the worker at once. One pod of each controller is enough.
+     */
     public List<PodFacts> toReschedule(String worker) {
         return List.copyOf(budgets.stream()
                 .filter(budget -> !budget.closed()
@@ -37,10 +41,10 @@ public record BudgetForecast(List<PodFacts> pods, List<DisruptionBudget> budgets
     }
 
     /**
-     * Returns empty if no budget holds the drain up.
+     * Returns how the budgets would block the drain, or empty if they would not.
      *
-     * @param own the pods whose budgets count
-     * @param stuck those of {@link #toReschedule} that cannot start elsewhere
+     * @param own the names of the pods whose budgets are checked
+     * @param stuck the names of the pods from {@link #toReschedule} that cannot start on another worker
      */
     public Optional<DrainForecast> of(String worker, Set<String> own, Set<String> stuck) {
         List<PodFacts> leaving =
@@ -53,7 +57,7 @@ public record BudgetForecast(List<PodFacts> pods, List<DisruptionBudget> budgets
         return Stream.concat(overlaps, limits).min(Comparator.comparing(DrainForecast::outcome));
     }
 
-    /** The API server asks no budget about a pod that is pending or terminating. */
+    /** Leaves out pending and terminating pods, because the API server evicts them without checking a budget. */
     private Stream<PodFacts> on(String worker) {
         return pods.stream().filter(pod -> pod.isOn(worker) && pod.running() && !pod.terminating());
     }
@@ -102,9 +106,9 @@ public record BudgetForecast(List<PodFacts> pods, List<DisruptionBudget> budgets
         Optional<String> bound =
                 ready.stream().map(PodFacts::name).filter(stuck::contains).findFirst();
         int atOnce = bound.isPresent() ? ready.size() : Math.min(1, ready.size());
-        // an unready pod goes while the budget has the healthy pods that it demands
-        boolean unreadyGo = budget.evictsUnready() || counts.healthy() >= counts.desired();
-        if (ready.isEmpty() ? unreadyGo : counts.allowed() >= atOnce) {
+        // Kubernetes evicts an unready pod as long as the budget has as many healthy pods as it demands
+        boolean unreadyMayBeEvicted = budget.evictsUnready() || counts.healthy() >= counts.desired();
+        if (ready.isEmpty() ? unreadyMayBeEvicted : counts.allowed() >= atOnce) {
             return Optional.empty();
         }
         Optional<String> defect = defect(budget, counts).filter(why -> !ready.isEmpty());
@@ -129,7 +133,7 @@ public record BudgetForecast(List<PodFacts> pods, List<DisruptionBudget> budgets
                 cause + ". " + raise(budget, needed)));
     }
 
-    /** Returns why the budget allows nothing however healthy its pods are, with the next step. */
+    /** Returns why the budget allows no eviction even if all its pods are healthy, and how to fix that. */
     private static Optional<String> defect(DisruptionBudget budget, DisruptionBudget.Counts counts) {
         String fix =
                 ". Let its selector match only the pods of the servers, or give minAvailable as a number of pods, also in its "
@@ -169,7 +173,10 @@ public record BudgetForecast(List<PodFacts> pods, List<DisruptionBudget> budgets
                                 "{\"minAvailable\":null,\"maxUnavailable\":" + needed + "}"));
     }
 
-    /** valkey-operator has a budget of one pod, or none. */
+    /**
+     * Returns the command that switches off the budget of valkey-operator. That operator offers only a budget of one
+     * pod, or no budget.
+     */
     private static Optional<String> withoutOwnBudget(DisruptionBudget budget) {
         return budget.owner()
                 .filter(owner -> owner.kind().equals("ValkeyCluster"))

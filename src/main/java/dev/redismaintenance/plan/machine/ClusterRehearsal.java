@@ -3,7 +3,7 @@ package dev.redismaintenance.plan.machine;
 import java.util.Set;
 
 /**
- * What would be done for the pods that one cluster has on a worker.
+ * Holds the simulated maintenance steps for the pods that one cluster has on a worker.
  *
  * @param pods all pods of the cluster, on any worker
  */

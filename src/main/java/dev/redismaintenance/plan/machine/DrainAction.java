@@ -11,7 +11,7 @@ public sealed interface DrainAction {
     /**
      * Creates a NodeMaintenance for the worker or the pod.
      *
-     * @param deadline the program that removes the worker waits only for minutes
+     * @param deadline whether the program that removes the worker waits only for minutes
      */
     record Begin(DrainTarget target, String why, boolean deadline) implements DrainAction {
         @Override
@@ -24,7 +24,7 @@ public sealed interface DrainAction {
      * Deletes an automatic NodeMaintenance, which restores the cluster.
      *
      * @param stay whether pods that have moved to other workers stay there
-     * @param fruitless whether the turn ends because no pod has left
+     * @param fruitless whether the maintenance ends because no pod was evicted during its turn
      */
     record End(String maintenance, String why, boolean stay, boolean fruitless) implements DrainAction {
         public End(String maintenance, String why, boolean stay) {
@@ -46,7 +46,7 @@ public sealed interface DrainAction {
         }
     }
 
-    /** Removes the pod's request to leave, which does not count any more. */
+    /** Removes the stop request that is recorded on the pod, because the request no longer counts. */
     record Withdraw(String pod) implements DrainAction {
 
         @Override

@@ -13,7 +13,9 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** What the drain of one worker would meet in one cluster, by the planner of that worker. */
+/**
+ * Predicts how the drain of one worker would go for one cluster. The prediction is a dry run of {@link WorkerPlanner}.
+ */
 public record DrainForecast(String worker, Outcome outcome, Reason reason, String message) {
     /** The outcomes are sorted from the worst to the best. */
     public enum Outcome {
@@ -21,7 +23,7 @@ public record DrainForecast(String worker, Outcome outcome, Reason reason, Strin
         REFUSED,
         /** The drain is held by something that may end by itself. */
         WAITS,
-        /** The drain succeeds after data was copied. */
+        /** The drain succeeds after the operator has copied data. */
         COPIES,
         /** The drain needs failovers at most. */
         FREE,
@@ -32,7 +34,7 @@ public record DrainForecast(String worker, Outcome outcome, Reason reason, Strin
     public static DrainForecast of(WorkerSituation s) {
         Decision decision = WorkerPlanner.enter(s, true).get(0);
         if (decision instanceof Decision.Refuse) {
-            // a safety check also refuses what passes by itself, such as a new cluster without copies
+            // a safety check can also refuse for a cause that ends by itself, such as a new cluster without copies yet
             boolean mayPass = decision.reason() == Reason.GateRefused || new Trouble(decision.reason(), "").passes();
             return new DrainForecast(
                     s.kubernetesNode(),
@@ -40,7 +42,7 @@ public record DrainForecast(String worker, Outcome outcome, Reason reason, Strin
                     decision.reason(),
                     decision.message());
         }
-        // a real maintenance would take the steps before the wait, and then wait too
+        // a real maintenance would take the steps up to the simulated wait, and would then wait too
         Optional<WorkerRehearsal.One> waits = s.stops().stream().findFirst();
         if (waits.isPresent()) {
             Decision end = waits.get().rehearsal().end();
@@ -58,7 +60,10 @@ public record DrainForecast(String worker, Outcome outcome, Reason reason, Strin
         return new DrainForecast(worker, outcome, Reason.Planned, "");
     }
 
-    /** The message has no amounts, which would change with each write. */
+    /**
+     * Returns the forecast for a drain that has to copy data or move a pod. The message names no sizes, because they
+     * would change with each write.
+     */
     private static Optional<DrainForecast> cost(WorkerSituation s) {
         List<Trouble> costs =
                 s.rehearsed().stream().flatMap(DrainForecast::costs).distinct().toList();
@@ -89,7 +94,10 @@ public record DrainForecast(String worker, Outcome outcome, Reason reason, Strin
                         Reason.MovingReplicaDuty, "the shard of " + pod + " would be copied to " + spare + " first"));
     }
 
-    /** Returns the forecast if no maintenance can begin. A cause that holds the drain already stays. */
+    /**
+     * Returns the forecast for the case that no maintenance can begin. If this forecast already holds the drain, its
+     * own cause is kept.
+     */
     public DrainForecast refusedBy(Trouble trouble) {
         return isHeld() || outcome == Outcome.NO_CLUSTER_NODE
                 ? this
@@ -101,7 +109,7 @@ public record DrainForecast(String worker, Outcome outcome, Reason reason, Strin
         return outcome != Outcome.NO_CLUSTER_NODE && other.outcome.compareTo(outcome) < 0 ? other : this;
     }
 
-    /** Returns the decision of a maintenance that this forecast holds. */
+    /** Returns the refusal or the wait for a maintenance that cannot go on because of this forecast. */
     public Decision hold(String text) {
         return outcome == Outcome.REFUSED ? Decisions.refuse(reason, text) : Decisions.wait(reason, text);
     }

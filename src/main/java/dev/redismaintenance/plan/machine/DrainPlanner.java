@@ -10,28 +10,41 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Decides which automatic maintenances of a namespace start or end, because their workers or pods are to leave or not. This is a pure
- * function. It knows no turns: {@code RequestOrder} decides those, cluster by cluster.
+ * Decides which automatic maintenances of a namespace start or end, depending on which workers are being drained and
+ * which pods are to stop. This is a pure function. It does not decide which maintenance acts first:
+ * {@code RequestOrder} does that for each cluster.
  *
  * <ol>
- * <li>Each worker or pod that is to leave gets its maintenance at once.</li>
+ * <li>Each worker that is being drained, and each pod that is to stop, gets its maintenance at once.</li>
  * <li>An automatic maintenance that a person has deleted is not created again during the same cordon.</li>
- * <li>A maintenance ends when its worker is schedulable again or gone, and the drained pods return. It also ends when all its pods run
- * elsewhere, and then they stay there. That happens after {@link #AWAY}, or at once if the worker will be removed.</li>
- * <li>A maintenance whose pods were scaled away or deleted ends without a restore: nothing is left to give roles or slots back to.</li>
+ * <li>A maintenance ends when its worker is schedulable again or gone, and the drained pods then return. A maintenance
+ *     also ends when all its pods run on other workers, and the pods then stay there. The second case applies after
+ *     {@link #AWAY}, or at once if the worker will be removed.</li>
+ * <li>A maintenance whose pods were scaled away or deleted ends without a restore, because no node is left to take
+ *     roles or slots back.</li>
  * </ol>
  */
 public final class DrainPlanner {
-    /** How long moved pods stay in maintenance while their worker may return. A reboot takes less. */
+    /**
+     * How long a maintenance waits for its worker to return after all pods have moved to other workers. A reboot takes
+     * less time.
+     */
     public static final Duration AWAY = Duration.ofMinutes(15);
 
-    /** The time since the last turn of a worker that has had none. */
+    /** Stands for the time since the last maintenance of a worker that has never had a maintenance. */
     public static final Duration NEVER = Duration.ofDays(1);
 
-    /** People delete a StatefulSet and create it again to change an immutable field. Its pods then return with their volumes. */
+    /**
+     * How long a maintenance waits for a deleted StatefulSet to return. People delete a StatefulSet and create it again
+     * to change an immutable field. Its pods then return with their volumes.
+     */
     static final Duration RECREATION_TIME = Duration.ofSeconds(30);
 
-    /** The pause between two turns of a worker. A deletion becomes visible before the note that a person has declined the maintenance. */
+    /**
+     * The pause between two maintenances of a worker. When a person deletes an automatic maintenance, the operator sees
+     * the deletion before the note that the person has declined the maintenance. Without the pause, the operator would
+     * create the maintenance again.
+     */
     private static final Duration PAUSE = Duration.ofSeconds(2);
 
     private final List<Leaving> leaving;
@@ -42,11 +55,12 @@ public final class DrainPlanner {
      * A worker or a pod that is about to be drained.
      *
      * @param why the reason, for messages
-     * @param certain it will be removed, not only serviced
-     * @param since how long it has been about to be drained
-     * @param needed it has pods that opt in and still have to leave, and no person's NodeMaintenance names it
-     * @param waited the time since its last maintenance
-     * @param deadline the program that removes it waits only for minutes
+     * @param certain whether the target will be removed, and not only serviced
+     * @param since how long the drain has been announced
+     * @param needed whether the target still has protected pods that have to be evicted, and no manual NodeMaintenance
+     *     names it
+     * @param waited the time since the target's last maintenance
+     * @param deadline whether the program that removes the target waits only for minutes
      */
     public record Leaving(
             DrainTarget target,
@@ -61,9 +75,9 @@ public final class DrainPlanner {
      * An automatic maintenance.
      *
      * @param away the time since the last pod left the worker
-     * @param ending whether it is being deleted
-     * @param lapsed why it ends when its target is not leaving any more
-     * @param scaledAway the maintenances of its pods that a scale-down has removed
+     * @param ending whether the NodeMaintenance is being deleted
+     * @param lapsed the reason to report if the maintenance ends because nobody wants to drain its target any more
+     * @param scaledAway the names of the NodeMaintenances of those pods that a scale-down has removed
      */
     public record Running(
             String maintenance,

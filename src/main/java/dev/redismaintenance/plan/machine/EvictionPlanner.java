@@ -18,14 +18,17 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Decides which pods of a worker are to be evicted, and what follows. The pass of a pod's cluster evicts it once it serves nothing.
+ * Decides which pods of a worker the operator evicts, and what happens after each eviction. The reconciliation of the
+ * pod's cluster carries the eviction out, once the pod serves nothing.
  *
  * <ol>
- * <li>While entering, a pod is evicted if its shard has no copy outside the worker. It returns to service on another worker, and then the
- * rest of its shard can leave. If it does not become ready there, it may return and the maintenance is given up. An automatic
- * maintenance lets the drain evict the pod if it does so soon, and is never given up.</li>
- * <li>With {@code evictPods: Always}, all pods are evicted once all are in maintenance.</li>
- * <li>While leaving, a pod that runs elsewhere is evicted once, so that the scheduler can put it back.</li>
+ * <li>At the start of the maintenance, a pod is evicted if its shard has no copy outside the worker. The pod returns to
+ *     service on another worker, and then the other pods of its shard can stop. If the pod does not become ready there,
+ *     a manual maintenance is given up and lets the pod return. An automatic maintenance is never given up, and it
+ *     first gives the drain some time to evict the pod.</li>
+ * <li>With {@code evictPods: Always}, all pods are evicted once all of them are in maintenance.</li>
+ * <li>At the end of the maintenance, a pod that runs on another worker is evicted once, so that the scheduler can put
+ *     it back.</li>
  * </ol>
  */
 public final class EvictionPlanner {
@@ -42,8 +45,10 @@ public final class EvictionPlanner {
     }
 
     /**
-     * Returns the evictions to note now: those whose pod is closed. A note is renewed while its pod has not gone, so that the wait does not
-     * use up the time that the recreated pod has to start. The time of a move that is left to the drain has to stay.
+     * Returns the evictions to record now. An eviction is first recorded when its pod is in maintenance and serves
+     * nothing. The record is renewed while the pod still exists, so that the wait for the eviction does not use up the
+     * time that the recreated pod has to start. An automatic maintenance does not renew the record of a move, because
+     * the age of that record decides how long the eviction is left to the drain.
      */
     public List<Step.EvictPod> toNote(List<Step.EvictPod> wanted) {
         Stream<Step.EvictPod> first = wanted.stream()
@@ -59,7 +64,10 @@ public final class EvictionPlanner {
         return Stream.concat(first, renewed).toList();
     }
 
-    /** The pass of the pod's cluster carries an eviction out. Returns what the worker reports or does meanwhile. */
+    /**
+     * Turns a decision to evict a pod into the wait that the worker's maintenance reports. The eviction itself is left
+     * to the reconciliation of the pod's cluster. Any other decision is returned unchanged.
+     */
     public Decision meanwhile(Decision wanted) {
         Optional<Step.EvictPod> step = stepOf(wanted);
         if (step.isEmpty()) {
@@ -105,7 +113,10 @@ public final class EvictionPlanner {
         return p.stage().servesNothing() && !p.away();
     }
 
-    /** Returns the next step for a pod that has to move first, or empty while its own maintenance is on its way. */
+    /**
+     * Returns the next step for a pod that has to move to another worker first. Returns empty while the pod's own
+     * maintenance is still taking it out of service.
+     */
     Optional<Decision> move(WorkerPod p) {
         Optional<EvictionRecord> asked = request(p, Purpose.MOVE);
         // a drain may have evicted the pod before the operator did
@@ -137,8 +148,8 @@ public final class EvictionPlanner {
                 + cause.map(w -> ": " + w).orElse("");
         boolean scheduled = p.seat().flatMap(PodLocation::machine).isPresent();
         Duration newNodeTime = s.evicting().newNodeTime();
-        // a pod on a new Node may fail its first image pull, so giving up waits for the whole time, and only a report
-        // does not
+        // a pod on a new worker may fail its first image pull, so a manual maintenance waits the longer time before it
+        // gives up. An automatic maintenance only reports the problem, and does so sooner for a scheduled pod
         Duration limit =
                 s.automatic() && scheduled ? START_TIMEOUT : Collections.max(List.of(START_TIMEOUT, newNodeTime));
         Duration timeout = s.automatic() ? limit.plus(DRAIN_TIME) : limit;
@@ -153,7 +164,7 @@ public final class EvictionPlanner {
                     Reason.NotReadyElsewhere,
                     message + "; the maintenance is given up");
         }
-        // giving up would not bring the pod back, because the cordon or taint is the drain's
+        // giving up would not bring the pod back, because the operator cannot remove the drain's cordon or taint
         String fix = scheduled ? "Fix that" : "Add or uncordon a worker that can take it";
         return Decisions.refuse(
                 scheduled ? Reason.NotReadyElsewhere : Reason.NoOtherMachine,
@@ -220,10 +231,13 @@ public final class EvictionPlanner {
                 .toList();
     }
 
-    /** Evicts a moved pod before its maintenance ends. If the pod does not become ready, that maintenance ends anyway and reports it. */
+    /**
+     * Evicts a moved pod before the pod's maintenance ends, so that the pod can return to its former worker. If the pod
+     * does not become ready, its maintenance ends anyway and reports the problem.
+     */
     Optional<Decision> evictToReturn(WorkerPod p) {
         Optional<EvictionRecord> asked = request(p, Purpose.RETURN);
-        // another drain is just moving the pod, and it is not known yet where to
+        // another drain is moving the pod right now, and the pod's next worker is not known yet
         if (asked.isEmpty()
                 && s.evicting().awaitsHome()
                 && p.away()
@@ -260,7 +274,10 @@ public final class EvictionPlanner {
         return evict(p, Purpose.RETURN, "it can return to worker " + s.kubernetesNode() + "; it ran there before");
     }
 
-    /** A pod that only visited the worker has no way back to remember. */
+    /**
+     * Ends the maintenance of a pod that had only moved to this worker during an earlier maintenance, once the pod is
+     * ready on another worker. That pod does not have to return here.
+     */
     Optional<Decision> endVisit(WorkerPod p) {
         return Optional.of(p)
                 .filter(pod -> pod.visits() && isElsewhere(pod) && isReady(pod))

@@ -6,15 +6,17 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The evictions that the maintenance of a Kubernetes Node may request, and those that it has requested.
+ * Holds the evictions that the maintenance of a worker may request, and the evictions that it has requested.
  *
- * @param whenNeeded    a pod may be evicted if its shard cannot leave the worker otherwise, and to bring it back
- * @param always        every pod is evicted once all are in maintenance
- * @param unowned       pods without a controller: they are never evicted, as {@code kubectl drain} refuses it without {@code --force}
- * @param asked         the evictions requested so far
- * @param returning     the pods that should return from another worker
- * @param newNodeTime   how long an evicted pod may wait for a new Kubernetes Node; zero if none is expected
- * @param awaitsHome    pods that are to return wait while their worker is cordoned again
+ * @param whenNeeded whether a pod may be evicted if its shard has no copy outside the worker, and again to bring the
+ *     pod back
+ * @param always whether every pod is evicted once all pods are in maintenance
+ * @param unowned the pods without a controller. They are never evicted, just as {@code kubectl drain} refuses to evict
+ *     them without {@code --force}
+ * @param asked the evictions requested so far
+ * @param returning the pods that should return from another worker
+ * @param newNodeTime how long an evicted pod may wait for a new worker; zero if no new worker is expected
+ * @param awaitsHome whether the pods that are to return wait while their former worker is cordoned again
  */
 public record EvictionPolicy(
         boolean whenNeeded,
@@ -31,12 +33,13 @@ public record EvictionPolicy(
     public static final Duration START_TIMEOUT = Duration.ofSeconds(60);
 
     /**
-     * How long an automatic maintenance leaves an eviction to the drain. Drains retry by name, so after an eviction by the operator they
-     * would hit the pod's successor. The slowest known one, Cluster API, retries every 20 seconds.
+     * How long an automatic maintenance leaves an eviction to the drain. Drains retry an eviction by the name of the
+     * pod. If the operator had evicted the pod first, the retry would evict the recreated pod. The slowest known drain
+     * tool, Cluster API, retries every 20 seconds.
      */
     public static final Duration DRAIN_TIME = Duration.ofSeconds(25);
 
-    /** How long a PodDisruptionBudget may refuse an eviction before that counts as lasting. */
+    /** How long a PodDisruptionBudget may refuse an eviction before the operator treats the refusal as lasting. */
     public static final Duration BUDGET_TIME = Duration.ofSeconds(10);
 
     public EvictionPolicy {

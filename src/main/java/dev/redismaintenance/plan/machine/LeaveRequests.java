@@ -13,23 +13,27 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Decides which recorded requests to leave still count. Nobody announces a cancelled drain, so each kind has its own end.
+ * Decides which of the stop requests that are recorded on pods still count. Nobody tells the operator when a drain is
+ * cancelled, so each kind of request has its own rule for when it ends.
  *
  * <ul>
- * <li>An eviction counts until it has not been repeated for a while. That of a drain also ends with the cordon or the taint,
- * although its maintenance may be kept for the next attempt.</li>
- * <li>An update counts while the pod is outdated, because the controller's pauses between attempts grow to 1,000 seconds. The controller
- * replaces one pod at a time, so only its latest request counts.</li>
+ * <li>An eviction counts until it has not been repeated for a while. The eviction of a drain also stops counting when
+ *     the cordon or the taint is removed, although the maintenance may be kept for the drain's next attempt.</li>
+ * <li>An update counts while the pod is outdated, because the StatefulSet controller's pauses between attempts grow to
+ *     1,000 seconds. The controller replaces one pod at a time, so only its latest request counts.</li>
  * <li>A scale-down counts while the StatefulSet does not want the pod.</li>
  * </ul>
  *
- * @param pods    all that have opted in
- * @param leaving the Kubernetes Nodes that are cordoned or marked for removal
- * @param updates the plans of the StatefulSets, by name
+ * @param pods all pods that have opted in to automatic maintenance
+ * @param leaving the workers that are cordoned or marked for removal
+ * @param updates the update plan of each StatefulSet, by the name of the StatefulSet
  */
 public record LeaveRequests(
         List<PodFacts> pods, Set<String> leaving, Map<String, UpdatePlan> updates, Duration requestFor, Instant now) {
-    /** The controller tries to delete a pod before it writes the new revision to the status of the StatefulSet. */
+    /**
+     * How long a new request of the StatefulSet controller is kept although the StatefulSet does not confirm it. The
+     * controller tries to delete a pod before it writes the new revision to the status of the StatefulSet.
+     */
     private static final Duration STATUS_LAG = Duration.ofSeconds(5);
 
     private static final Set<LeaveRequest.Kind> BY_CONTROLLER =
@@ -37,7 +41,7 @@ public record LeaveRequests(
 
     /** A pod with a request that counts. */
     public record Asked(PodFacts pod, LeaveRequest.Kind kind, Instant at) {
-        /** A drain asks for the whole worker. */
+        /** Returns the whole worker for a drain, and only the pod for any other request. */
         public DrainTarget target() {
             return kind == LeaveRequest.Kind.Drain
                     ? new DrainTarget.Worker(pod.kubernetesNode().orElseThrow())
@@ -49,7 +53,10 @@ public record LeaveRequests(
         return recorded().stream().filter(this::counts).toList();
     }
 
-    /** Returns the pods whose request is over, so that it does not count again with the next cordon or update. */
+    /**
+     * Returns the pods whose request has ended. The caller removes these requests, so that they do not count again at
+     * the next cordon or update.
+     */
     public List<PodFacts> lapsed() {
         return recorded().stream()
                 .filter(asked -> !counts(asked))
@@ -67,7 +74,7 @@ public record LeaveRequests(
     }
 
     private boolean counts(Asked asked) {
-        // a time far in the future was written by hand, and would never expire
+        // the age is absolute, because a time far in the future (written by hand) would otherwise never expire
         boolean recent = age(asked).abs().compareTo(requestFor) < 0;
         return switch (asked.kind()) {
             case Drain ->

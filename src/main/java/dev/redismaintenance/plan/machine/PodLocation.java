@@ -5,7 +5,7 @@ import java.util.Optional;
 /**
  * The present worker and readiness of a pod.
  *
- * @param machine      the Kubernetes Node that the pod is bound to; empty until it is scheduled
+ * @param machine the worker that the pod is bound to; empty until the pod is scheduled
  * @param unreadyCause why the pod does not become ready, if something is wrong
  */
 public record PodLocation(

@@ -10,20 +10,23 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Finds the pods that must move to another worker before their shards can leave this one.
+ * Finds the pods that must move to another worker before the other pods of their shards can stop on this worker.
  *
- * <p>A shard needs one copy elsewhere, plus as many replicas as its {@code min-replicas-to-write} demands. Its replicas on this worker
- * move to fill the gap, because that disturbs no client. Its primary moves only if they cannot. A shard without replicas gives its slots
- * to other primaries. If all of those are on this worker too, one of them moves first.
+ * <p>A shard needs one copy on another worker, plus as many replicas as its {@code min-replicas-to-write} demands. If
+ * copies are missing, the shard's replicas on this worker move, because that disturbs no client. The primary moves only
+ * if the replicas cannot move. A shard without replicas gives its slots to other primaries instead. If all other
+ * primaries are on this worker too, one primary moves first.
  */
 public final class PodsToReschedule {
     private PodsToReschedule() {}
 
     /**
+     * The pods of one shard that have to move.
+     *
      * @param primary the name of the shard's primary
-     * @param anyOf   the pods that could move, the best first
-     * @param count   how many of them must move
-     * @param onReleasedWorker the shard has further copies, on workers that may go down
+     * @param anyOf the pods that could move, the best first
+     * @param count how many of them must move
+     * @param onReleasedWorker whether the shard has further copies on workers that may go down
      */
     public record Need(String primary, List<String> anyOf, int count, boolean onReleasedWorker) {
         public Need {
@@ -32,8 +35,10 @@ public final class PodsToReschedule {
     }
 
     /**
-     * @param here     the nodes on the machine
-     * @param released the nodes on machines that may go down at any moment
+     * Returns the moves that the shards on one worker need.
+     *
+     * @param here the nodes on that worker
+     * @param released the nodes on workers that may go down at any moment
      */
     public static List<Need> of(ClusterView view, Set<NodeId> here, Set<NodeId> released) {
         List<Need> needs = new ArrayList<>();

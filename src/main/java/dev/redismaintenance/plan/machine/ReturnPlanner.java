@@ -11,13 +11,17 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides how the pods of a worker return to service. They return side by side: each waits only for its own pod. Their own maintenances
- * keep the order where it matters, within a shard and for slots.
+ * Decides how the pods of a worker return to service. All pods return in parallel, and this class does not make one pod
+ * wait for another. Where the order matters, within a shard and for slots, the NodeMaintenances of the pods keep that
+ * order themselves.
  */
 final class ReturnPlanner {
     private ReturnPlanner() {}
 
-    /** Returns a decision for each pod whose maintenance has not ended. A refusal comes last, because another pod's return may end it. */
+    /**
+     * Returns a decision for each pod whose maintenance has not ended. Refusals are sorted last, because the return of
+     * another pod may remove their cause.
+     */
     static List<Decision> next(WorkerSituation s) {
         List<WorkerPod> left = WorkerReturn.lastFirst(s.parts());
         return left.stream()
@@ -34,7 +38,7 @@ final class ReturnPlanner {
     }
 
     private static Decision end(WorkerSituation s, WorkerPod p, int left) {
-        // a pod whose maintenance is switched off may serve again, and then must not be evicted
+        // a pod whose maintenance is switched off may be serving again, so the pod must not be evicted
         Optional<Decision> eviction = p.switchedOff() ? Optional.empty() : new EvictionPlanner(s).evictToReturn(p);
         return eviction.orElseGet(() -> Decisions.act(
                 new Step.EndPod(p.pod()),

@@ -20,30 +20,38 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Decides the next steps for a whole worker. Each of its cluster nodes has a NodeMaintenance of its own, about which {@code EnterPlanner}
- * and {@code LeavePlanner} decide. This class decides when those begin and end, and about the cordon.
+ * Decides the next steps for the maintenance of a whole worker. Each cluster node on the worker has a NodeMaintenance
+ * of its own, whose steps {@code EnterPlanner} and {@code LeavePlanner} decide. This class decides when these
+ * NodeMaintenances begin and end, and when the worker is cordoned.
  *
- * <p>Entering:
- * <ol>
- * <li>A changed request is handed on to the pods that have begun.</li>
- * <li>The pods of each cluster are rehearsed before anything is changed. If one would be refused, a manual maintenance changes nothing,
- * and an automatic one changes nothing in that cluster.</li>
- * <li>The worker is cordoned, unless somebody else has done so. Somebody who uncordons it later is not overruled. An automatic maintenance
- * never cordons, nor shares a cordon: nobody who may patch the worker has asked for it.</li>
- * <li>The clusters go on independently. In each, the pods that need at most a failover begin together, and the others follow in the order
- * of the rehearsal. Where a shard has no copy elsewhere, one of its pods moves to another worker first ({@link EvictionPlanner}).</li>
- * </ol>
- * Leaving:
- * <ol>
- * <li>A changed request is handed on in the same way.</li>
- * <li>The worker is uncordoned first, so that drained pods can come back; only if it was cordoned for this maintenance and no other one
- * needs that.</li>
- * <li>The pods return side by side ({@link ReturnPlanner}).</li>
- * </ol>
- * A dry run of either changes nothing: it says what would be done.
+ * <p>At the start of the maintenance:
  *
- * <p>The result is a list of decisions that do not depend on each other, with the most telling one first. Each step may be cut and
- * repeated anywhere.
+ * <ol>
+ * <li>A changed spec is copied to the NodeMaintenances of the pods that have begun.</li>
+ * <li>The steps for the pods of each cluster are simulated (rehearsed) before anything is changed. If a pod would be
+ *     refused, a manual maintenance changes nothing at all, and an automatic maintenance changes nothing in that pod's
+ *     cluster.</li>
+ * <li>The worker is cordoned, unless somebody else has cordoned it. If somebody uncordons the worker later, it stays
+ *     uncordoned. An automatic maintenance never cordons a worker and never keeps an existing cordon in place, because
+ *     nobody with the right to patch the worker has asked for that.</li>
+ * <li>The clusters proceed independently. In each cluster, the pods that need at most a failover begin together, and
+ *     the other pods follow in the order of the rehearsal. If a shard has no copy on another worker, one of its pods
+ *     moves to another worker first ({@link EvictionPlanner}).</li>
+ * </ol>
+ *
+ * <p>At the end of the maintenance:
+ *
+ * <ol>
+ * <li>A changed spec is copied in the same way.</li>
+ * <li>The worker is uncordoned first, so that drained pods can come back. That happens only if the worker was cordoned
+ *     for this maintenance, and no other maintenance needs the cordon.</li>
+ * <li>The pods return to service in parallel ({@link ReturnPlanner}).</li>
+ * </ol>
+ *
+ * <p>A dry run of the start or the end changes nothing, and only says what would be done.
+ *
+ * <p>The result is a list of decisions that do not depend on each other. The first decision is the most useful one for
+ * the status. Each step may be interrupted at any point and repeated.
  */
 public final class WorkerPlanner {
     private static final int NAMED = 10;
@@ -60,18 +68,18 @@ public final class WorkerPlanner {
         Supplier<List<Decision>> tell = () -> p.tell(Reason.EnteringNodes, WorkerPod::begun);
         return dryRun
                 ? first(
-                        p::in,
+                        p::inMaintenance,
                         List.of(one(p::exists), tell, one(p::awaitedByDryRun), one(p::planned), one(p::awaitRelease)))
                 : first(
-                        p::in,
+                        p::inMaintenance,
                         List.of(
                                 one(p::exists),
                                 one(evictions::rollBack),
-                                one(p::closeAgain),
+                                one(p::cordonAgain),
                                 tell,
                                 p::advance,
                                 one(p::awaitRelease),
-                                one(p::keepVolumes),
+                                one(p::refuseForVolumes),
                                 evictions::evictAll));
     }
 
@@ -88,45 +96,48 @@ public final class WorkerPlanner {
     }
 
     /**
-     * @param restore what becomes of the shards is asked for, not skipped
-     * @param dryRun  nothing is undone; only what is still on its way in is handed the request, so that it stops where it is
+     * Returns the next decisions for the end of the worker's maintenance.
+     *
+     * @param restore whether roles and slots are restored; false with {@code skipShardsRestore}
+     * @param dryRun if true, nothing is undone. Only the pods that are still entering maintenance get the changed spec,
+     *     so that they take no further step
      */
     public static List<Decision> leave(WorkerSituation situation, boolean restore, boolean dryRun) {
         WorkerPlanner p = new WorkerPlanner(situation);
-        Supplier<List<Decision>> comeBack = () -> ReturnPlanner.next(situation);
+        Supplier<List<Decision>> returnToService = () -> ReturnPlanner.next(situation);
         return first(
-                () -> p.out(restore),
+                () -> p.outOfMaintenance(restore),
                 dryRun
                         ? List.of(
                                 () -> p.tell(
                                         Reason.LeavingNodes, pod -> pod.stage().enters()),
                                 one(p::counting),
                                 one(() -> p.leavingPlanned(restore)),
-                                comeBack)
-                        : List.of(() -> p.tell(Reason.LeavingNodes, WorkerPod::begun), one(p::uncordon), comeBack));
+                                returnToService)
+                        : List.of(() -> p.tell(Reason.LeavingNodes, WorkerPod::begun), one(p::uncordon), returnToService));
     }
 
     /** Returns the plan of a dry run. A pod that has begun reports its remaining steps in its own NodeMaintenance. */
     public static List<WorkerStep> foreseen(WorkerSituation situation, boolean entering) {
         WorkerPlanner p = new WorkerPlanner(situation);
         return entering
-                ? Stream.concat(p.ofTheWhole(p.toCordon()), p.toBegin()).toList()
+                ? Stream.concat(p.asWorkerStep(p.toCordon()), p.toBegin()).toList()
                 : Stream.of(
                                 p.toTell(),
-                                p.ofTheWhole(p.uncordon()),
+                                p.asWorkerStep(p.uncordon()),
                                 WorkerReturn.foreseen(situation.parts(), situation.rehearsed()))
                         .flatMap(steps -> steps)
                         .toList();
     }
 
-    private Stream<WorkerStep> ofTheWhole(Optional<Decision> cordon) {
+    private Stream<WorkerStep> asWorkerStep(Optional<Decision> cordon) {
         return cordon.stream()
                 .map(d -> new WorkerStep(((Decision.Act) d).step(), s.kubernetesNode(), d.message(), List.of()));
     }
 
     private Optional<Decision> toCordon() {
         return s.cordon()
-                .flatMap(c -> closeAgain().or(this::cordon))
+                .flatMap(c -> cordonAgain().or(this::cordon))
                 .filter(d -> d instanceof Decision.Act act && act.step() instanceof Step.CordonNode);
     }
 
@@ -169,7 +180,7 @@ public final class WorkerPlanner {
     private Stream<WorkerStep> toTell() {
         return s.parts().stream()
                 .filter(p -> p.begun() && !p.told())
-                .map(p -> new WorkerStep(new Step.TellPod(p.pod()), p.pod(), handingOn(p), List.of()));
+                .map(p -> new WorkerStep(new Step.TellPod(p.pod()), p.pod(), specChangeMessage(p), List.of()));
     }
 
     private Optional<Decision> exists() {
@@ -184,13 +195,19 @@ public final class WorkerPlanner {
                                                 + "lists")));
     }
 
-    /** A maintenance that is switched on again during its end has removed its own cordon. */
-    private Optional<Decision> closeAgain() {
+    /**
+     * Cordons the worker again if the maintenance is switched back on while it is ending. The maintenance has already
+     * removed its own cordon by then.
+     */
+    private Optional<Decision> cordonAgain() {
         Cordon cordon = s.cordon().orElseThrow();
         return s.wasLeaving() && s.begun() && !s.ours() && !cordon.foreign() ? cordonNode() : Optional.empty();
     }
 
-    /** The only source of this step, so that an automatic maintenance has no way to it. */
+    /**
+     * Creates the step that cordons the worker. No other code creates that step, so this one check ensures that an
+     * automatic maintenance never cordons.
+     */
     private Optional<Decision> cordonNode() {
         return s.automatic()
                 ? Optional.empty()
@@ -201,11 +218,11 @@ public final class WorkerPlanner {
     private List<Decision> tell(Reason phase, Predicate<WorkerPod> whom) {
         return s.parts().stream()
                 .filter(p -> whom.test(p) && !p.told())
-                .map(p -> Decisions.act(new Step.TellPod(p.pod()), phase, handingOn(p)))
+                .map(p -> Decisions.act(new Step.TellPod(p.pod()), phase, specChangeMessage(p)))
                 .toList();
     }
 
-    private static String handingOn(WorkerPod p) {
+    private static String specChangeMessage(WorkerPod p) {
         return "applying the changed spec to the NodeMaintenance of pod " + p.pod();
     }
 
@@ -219,15 +236,15 @@ public final class WorkerPlanner {
                         .or(() -> underWay(p, false))
                         .stream());
         List<Decision> all = Stream.of(
-                        underWay, troubled().stream(), s.ahead().stream().flatMap(this::advance))
+                        underWay, firstTrouble().stream(), s.ahead().stream().flatMap(this::advance))
                 .flatMap(some -> some)
-                // of the refusals of several clusters, a lost replica is told first: its shard has a single copy until
-                // a person acts
+                // if several clusters refuse, a lost replica is reported first, because its shard has a single copy
+                // until a person acts
                 .sorted(Comparator.comparingInt(WorkerPlanner::rank)
                         .thenComparing(d -> d.reason() != Reason.ReplicaNotJoined))
                 .toList();
         if (!s.automatic() && !s.begun()) {
-            // a count may still show that a pod is refused
+            // a manual maintenance begins only after all keys are counted, because a count may still lead to a refusal
             List<Decision> refusals = all.stream()
                     .filter(Decision.Refuse.class::isInstance)
                     .limit(1)
@@ -243,7 +260,10 @@ public final class WorkerPlanner {
         return cordon().filter(step -> begins || all.isEmpty()).map(List::of).orElse(all);
     }
 
-    /** Steps come first, then what a person has to know, then what other workers have to know. */
+    /**
+     * Orders the decisions: first the steps, then the refusals, which need a person, then the waits for a turn, which
+     * matter to other workers, and last all other waits.
+     */
     private static int rank(Decision decision) {
         if (decision instanceof Decision.Wait) {
             return decision.reason() == Reason.WaitingForTurn ? 2 : 3;
@@ -260,12 +280,14 @@ public final class WorkerPlanner {
             return Stream.empty();
         }
         Optional<Decision> stop = stop(cluster.rehearsal());
-        // the rehearsal does not foresee the end of a copy, which may be all that the next pod lacks
+        // while a replica is copying, a refusal or wait of the next pod is not reported: the rehearsal does not
+        // simulate the end of the copy, which may be all that the next pod needs
         boolean copying = begun.stream().anyMatch(p -> p.stage() == Stage.COPYING && !p.hasLeft(s.kubernetesNode()));
         if (stop.isPresent() && !copying) {
             return stop.stream();
         }
-        // a primary of a drain may be waiting for its replica to leave this worker
+        // a drain still starts the pods that need at most a failover, because a primary may be waiting for its replica
+        // to move off this worker
         return cluster.rehearsal().next().stream()
                 .filter(one -> stop.isEmpty() || (s.automatic() && one.quick()))
                 .map(this::begin);
@@ -275,7 +297,7 @@ public final class WorkerPlanner {
         return s.parts().stream()
                 .flatMap(p -> underWay(p, true).stream())
                 .findFirst()
-                .or(this::troubled)
+                .or(this::firstTrouble)
                 .or(() -> s.ahead().stream()
                         .flatMap(cluster -> stop(cluster.rehearsal()).stream())
                         .min(Comparator.comparing((Decision d) -> !(d instanceof Decision.Refuse))
@@ -283,7 +305,8 @@ public final class WorkerPlanner {
     }
 
     private Optional<Decision> underWay(WorkerPod p, boolean dryRun) {
-        // a postponed return waits for the pods that are still to leave
+        // a pod whose return to service is postponed waits for the pods that still have to be evicted, so these pods
+        // must not wait for it
         boolean rests = !p.ending() || p.stage() == Stage.POSTPONED;
         if (!p.begun() || p.stage().servesNothing() || (p.hasLeft(s.kubernetesNode()) && rests)) {
             return Optional.empty();
@@ -303,7 +326,7 @@ public final class WorkerPlanner {
                             "the NodeMaintenance of pod " + p.pod()
                                     + " was changed to a dry run by hand. Set its dryRun to false"));
         }
-        String told = turn(p, p.message());
+        String told = withPodPosition(p, p.message());
         if (p.stage().stalled()) {
             return Optional.of(Decisions.refuse(p.reason().orElse(Reason.GateRefused), told));
         }
@@ -311,12 +334,12 @@ public final class WorkerPlanner {
         return Optional.of(Decisions.wait(queued ? Reason.WaitingForTurn : Reason.EnteringNodes, told));
     }
 
-    private String turn(WorkerPod p, String message) {
+    private String withPodPosition(WorkerPod p, String message) {
         return PodText.about(
                 p.pod(), " (" + (s.parts().indexOf(p) + 1) + " of " + s.parts().size() + ")", message);
     }
 
-    private Optional<Decision> troubled() {
+    private Optional<Decision> firstTrouble() {
         return s.troubles().entrySet().stream()
                 .min(Map.Entry.comparingByKey())
                 .map(e -> Decisions.refuse(
@@ -324,7 +347,10 @@ public final class WorkerPlanner {
                         PodText.about(e.getKey(), e.getValue().message())));
     }
 
-    /** Returns what keeps the cluster from beginning. A wait behind other pods does not count: that pod checks again in its turn. */
+    /**
+     * Returns the refusal or the wait that keeps the cluster's pods from beginning. A wait that would come only after
+     * other steps or other pods is ignored, because the waiting pod checks again when its turn comes.
+     */
     private Optional<Decision> stop(WorkerRehearsal cluster) {
         Optional<WorkerRehearsal.One> stop = cluster.stop();
         if (stop.isEmpty()) {
@@ -342,7 +368,10 @@ public final class WorkerPlanner {
                 .or(() -> atOnce ? Optional.of(new Decision.Wait(end.reason(), told, end.gates())) : Optional.empty());
     }
 
-    /** A dry run really counts the keys, because the later steps depend on the result. */
+    /**
+     * Returns the decision to count keys if a rehearsal needs the count. Even a dry run really counts the keys, because
+     * the later steps depend on the result.
+     */
     private Optional<Decision> counting() {
         return s.stops().stream().flatMap(one -> counting(one).stream()).findFirst();
     }
@@ -358,7 +387,7 @@ public final class WorkerPlanner {
                 : Optional.empty();
     }
 
-    /** Returns empty if no step is left. */
+    /** Returns the result of a dry run, or empty if no step is left to plan. */
     private Optional<Decision> planned() {
         long steps = count(foreseen(s, true));
         List<String> halfway = names(Stage.PLANNED);
@@ -366,15 +395,15 @@ public final class WorkerPlanner {
             return Optional.empty();
         }
         List<String> ahead = names(Stage.PENDING);
-        String so = "dry run: nothing was changed";
+        String summary = "dry run: nothing was changed";
         if (steps > 0) {
-            so += inPlan(steps) + (s.ahead().isEmpty() ? "" : " for " + counted(ahead));
+            summary += inPlan(steps) + (s.ahead().isEmpty() ? "" : " for " + counted(ahead));
         }
         if (!halfway.isEmpty()) {
-            so += ". " + pods(halfway) + " partly in maintenance; status.plan has the remaining steps"
+            summary += ". " + pods(halfway) + " partly in maintenance; status.plan has the remaining steps"
                     + (ahead.isEmpty() ? "" : ". The steps for " + counted(ahead) + " are planned after that");
         }
-        String told = so;
+        String told = summary;
         return Optional.of(s.stops().stream()
                 .findFirst()
                 .map(one -> Decisions.planned(told + ". The next steps for pod " + one.pod() + " depend on the result: "
@@ -392,19 +421,19 @@ public final class WorkerPlanner {
         String already = ending.isEmpty()
                 ? ""
                 : ". " + pods(ending) + " already returning to service: a deletion is never a dry run";
-        String so = "dry run: nothing was changed" + inPlan(steps);
-        Optional<WorkerRehearsal.One> helpless = s.ahead().stream()
+        String summary = "dry run: nothing was changed" + inPlan(steps);
+        Optional<WorkerRehearsal.One> firstRefused = s.ahead().stream()
                 .flatMap(a -> a.rehearsal().refused(WorkerReturn.toEnd(s.parts())::contains).stream())
                 .findFirst();
-        if (helpless.isPresent()) {
-            Decision end = helpless.get().rehearsal().end();
+        if (firstRefused.isPresent()) {
+            Decision end = firstRefused.get().rehearsal().end();
             return Optional.of(new Decision.Refuse(
                     end.reason(),
-                    so + ". After that the maintenance would stall: pod "
-                            + helpless.get().pod() + ": " + end.message() + already,
+                    summary + ". After that the maintenance would stall: pod "
+                            + firstRefused.get().pod() + ": " + end.message() + already,
                     end.gates()));
         }
-        return Optional.of(Decisions.planned(so
+        return Optional.of(Decisions.planned(summary
                 + s.stops().stream()
                         .findFirst()
                         .map(one -> ". The next steps for pod " + one.pod() + " depend on the result: "
@@ -444,31 +473,37 @@ public final class WorkerPlanner {
         return new Decision.Act(
                 new Step.BeginPod(one.pod(), one.moves()),
                 Reason.EnteringNodes,
-                turn(part, "its maintenance starts"),
+                withPodPosition(part, "its maintenance starts"),
                 one.rehearsal().end().gates());
     }
 
-    /** All pods serve nothing, but one of them does not release the worker yet. */
+    /**
+     * Waits while no pod serves anything, but the maintenance of some pod has not yet confirmed that the worker may
+     * stop.
+     */
     private Optional<Decision> awaitRelease() {
         return s.parts().stream()
                 .filter(p -> p.stage() == Stage.VACATED && !p.hasLeft(s.kubernetesNode()))
                 .filter(p -> !new EvictionPlanner(s).isEmptying(p))
                 .findFirst()
                 .map(p -> s.standsStill()
-                        ? Decisions.refuse(Reason.NoLongerSafe, turn(p, p.message()))
-                        : Decisions.wait(Reason.EnteringNodes, turn(p, p.message())));
+                        ? Decisions.refuse(Reason.NoLongerSafe, withPodPosition(p, p.message()))
+                        : Decisions.wait(Reason.EnteringNodes, withPodPosition(p, p.message())));
     }
 
-    /** A pod that runs nowhere may have left its volume on the worker. Its own maintenance tells whether the cluster needs that. */
-    private Optional<Decision> keepVolumes() {
+    /**
+     * Refuses to release the worker while the maintenance of an unscheduled pod is stalled. The pod's volume may still
+     * be on this worker, and the pod's maintenance stalls if the cluster needs that volume.
+     */
+    private Optional<Decision> refuseForVolumes() {
         return s.parts().stream()
                 .filter(p -> p.stage() == Stage.STALLED
                         && p.seat().flatMap(PodLocation::machine).isEmpty())
                 .findFirst()
-                .map(p -> Decisions.refuse(p.reason().orElse(Reason.NoLongerSafe), turn(p, p.message())));
+                .map(p -> Decisions.refuse(p.reason().orElse(Reason.NoLongerSafe), withPodPosition(p, p.message())));
     }
 
-    private Decision in() {
+    private Decision inMaintenance() {
         Cordon cordon = s.cordon().orElseThrow();
         String cordoned = s.ours() || s.automatic()
                 ? "it is cordoned"
@@ -498,7 +533,10 @@ public final class WorkerPlanner {
                 .collect(Collectors.joining(", and "));
     }
 
-    /** A pod that has left does not keep the worker from being serviced, but the cause of its stall should be seen here too. */
+    /**
+     * A pod that has moved to another worker does not keep this worker from being serviced. If the pod's maintenance is
+     * stalled, the worker's status still names the cause.
+     */
     private String stalledElsewhere() {
         return s.parts().stream()
                 .filter(p -> p.stage() == Stage.STALLED)
@@ -533,7 +571,7 @@ public final class WorkerPlanner {
                 : Optional.empty();
     }
 
-    private Decision out(boolean restore) {
+    private Decision outOfMaintenance(boolean restore) {
         if (!s.marked().isEmpty()) {
             return new Decision.Done(
                     Reason.HeldByOthers,

@@ -29,15 +29,19 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds the order in which the nodes of one cluster leave a worker, and the steps of each. This is a pure function.
+ * Finds the order in which the nodes of one cluster on a worker enter maintenance, and the steps for each node. This is
+ * a pure function.
+ *
  * <ol>
- * <li>Four orders are simulated: quick nodes first, primaries first, replicas first, and always the safest next.</li>
- * <li>Each node is rehearsed ({@link Rehearsal}) on the cluster as the earlier ones leave it, until one is refused or has to wait.</li>
- * <li>The best order takes most nodes into maintenance. Among equals, it survives most failures at its worst step, and then copies
- * least.</li>
+ * <li>Four orders are simulated: nodes that need at most a failover first, primaries first, replicas first, and always
+ *     the safest node next.</li>
+ * <li>Each node is simulated ({@link Rehearsal}) on the cluster as it is after the earlier nodes. The simulation of an
+ *     order stops at the first node that is refused or has to wait.</li>
+ * <li>The best order is the one that takes the most nodes into maintenance. In a tie, the order wins that survives the
+ *     most failures at its worst step, and then the order that copies the least data.</li>
  * </ol>
  *
- * @param moveTogether the pods that move to another worker first need not wait for each other
+ * @param moveTogether whether the pods that have to move to another worker may move at the same time
  */
 public record WorkerRehearsal(List<One> parts, boolean moveTogether) {
     private static final Set<Step.Kind> QUICK = Set.of(
@@ -57,7 +61,10 @@ public record WorkerRehearsal(List<One> parts, boolean moveTogether) {
             return situation.target().filter(t -> t.role() == Role.REPLICA).isPresent();
         }
 
-        /** Nodes that do not answer come first, primaries before replicas: their own cause says more than what the others make of it. */
+        /**
+         * Sorts the nodes that do not answer first, and among them the primaries first. The refusal for a silent node
+         * names the real cause, whereas the refusal for another node would only name a consequence.
+         */
         private int urgency() {
             return situation
                     .target()
@@ -67,18 +74,25 @@ public record WorkerRehearsal(List<One> parts, boolean moveTogether) {
         }
     }
 
-    /** @param moves it leaves the worker to serve on another one */
+    /**
+     * The simulated maintenance of one pod.
+     *
+     * @param moves whether the pod moves to another worker and serves there
+     */
     public record One(String pod, Rehearsal rehearsal, boolean moves) {
         public One(String pod, Rehearsal rehearsal) {
             this(pod, rehearsal, false);
         }
 
-        /** Returns whether the node ends up serving nothing. The worker may still wait for others. */
+        /** Returns whether the node ends up serving nothing. The worker may still wait for other nodes. */
         boolean arrives() {
             return rehearsal.end() instanceof Decision.Done || rehearsal.end().reason() == Reason.WaitingForRelease;
         }
 
-        /** It needs at most a failover, so it takes seconds and uses nothing that another shard needs. */
+        /**
+         * Returns whether the node needs at most a failover. Its maintenance then takes seconds, and uses nothing that
+         * another shard needs.
+         */
         boolean quick() {
             return arrives()
                     && rehearsal.steps().stream()
@@ -90,14 +104,17 @@ public record WorkerRehearsal(List<One> parts, boolean moveTogether) {
                     || rehearsal.steps().stream().anyMatch(step -> step.step() instanceof Step.MoveSlots);
         }
 
-        /** Returns the count without which the rehearsal cannot go on. */
+        /** Returns the step that counts keys, if the rehearsal cannot go on without that count. */
         public Optional<Step.CountSlots> neededCount() {
             return rehearsal.end() instanceof Decision.Act act && act.step() instanceof Step.CountSlots count
                     ? Optional.of(count)
                     : Optional.empty();
         }
 
-        /** The last pod has no other to wait for, so its wait is a refusal. */
+        /**
+         * Returns this result as it applies to the last pod of an order. If that pod still waits for the release of the
+         * worker, and no other pod is under way or arriving, the wait would never end. The wait then becomes a refusal.
+         */
         private One last() {
             Decision end = rehearsal.end();
             boolean awaitsSibling =
@@ -128,7 +145,10 @@ public record WorkerRehearsal(List<One> parts, boolean moveTogether) {
         this(parts, false);
     }
 
-    /** Returns the same for a drain that asks for all these pods anyway. */
+    /**
+     * Returns a copy in which the pods may move at the same time. This suits a drain, which evicts all these pods
+     * anyway.
+     */
     public WorkerRehearsal movingTogether() {
         return new WorkerRehearsal(parts, true);
     }
@@ -145,7 +165,8 @@ public record WorkerRehearsal(List<One> parts, boolean moveTogether) {
         List<Candidate> byPrimaries = candidates.stream().sorted(primariesFirst).toList();
         WorkerRehearsal plain = inOrder(byPrimaries);
         if (plain.parts().stream().allMatch(One::quick)) {
-            // no order copies less or keeps more voters, and trying all costs the square of the pods
+            // no other order copies less or keeps more voting primaries, and the cost of trying the other orders grows
+            // with the square of the number of pods
             return plain;
         }
         Set<String> quick = byPrimaries.stream()
@@ -160,10 +181,14 @@ public record WorkerRehearsal(List<One> parts, boolean moveTogether) {
                 inOrder(byPrimaries.stream().sorted(quickFirst).toList()),
                 plain,
                 inOrder(candidates.stream().sorted(replicasFirst).toList()),
-                placeByPlace(byPrimaries)));
+                greedyOrder(byPrimaries)));
     }
 
-    /** Returns the pods that may begin now: the quick ones at the head of the order together, or else the first alone. */
+    /**
+     * Returns the pods that may begin now. The pods at the start of the order that need at most a failover begin
+     * together. With {@code moveTogether} this applies to the pods that move, and otherwise to the pods that do not
+     * move. Any other first pod begins alone.
+     */
     List<One> next() {
         List<One> quick = parts.stream()
                 .takeWhile(one -> one.moves() == moveTogether && one.quick())
@@ -172,9 +197,10 @@ public record WorkerRehearsal(List<One> parts, boolean moveTogether) {
     }
 
     /**
-     * The same where some move to another worker first: each is in service there before the next one goes.
+     * Simulates a maintenance in which some pods move to another worker first. Each of these pods is in service there
+     * before the next pod begins.
      *
-     * @param movers their pods
+     * @param movers the names of the pods that move
      */
     public static WorkerRehearsal moving(List<Candidate> candidates, Set<String> movers) {
         List<One> moved = new ArrayList<>();
@@ -200,7 +226,7 @@ public record WorkerRehearsal(List<One> parts, boolean moveTogether) {
                 Stream.concat(moved.stream(), others.parts().stream()).toList());
     }
 
-    /** With these pods on workers of their own, and all else as it was. */
+    /** Returns the situation with each moved pod on a new worker of its own, and with everything else unchanged. */
     private static Situation elsewhere(Situation s, List<One> moved) {
         ClusterView view = s.view();
         for (One one : moved) {
@@ -213,12 +239,18 @@ public record WorkerRehearsal(List<One> parts, boolean moveTogether) {
         return s.leftBy(view, s.peers(), s.lent(), s.guests());
     }
 
-    /** That a pod moves, and its shard is handed over, is safer than that slots move: it takes no voter away. */
+    /**
+     * Returns whether this order migrates slots or is refused. Moving a pod to another worker and handing its shard
+     * over is then the safer way, because the cluster keeps all its voting primaries.
+     */
     public boolean movesSlotsOrFails() {
         return parts.stream().anyMatch(One::movesSlots) || refused();
     }
 
-    /** Returns whether a pod keeps the slots in its shard here, and would migrate them in the other order. */
+    /**
+     * Returns whether some pod needs no slot migration in this rehearsal, but would need a slot migration in the other
+     * rehearsal.
+     */
     public boolean savesMigrationOf(WorkerRehearsal other) {
         Set<String> migrating =
                 other.parts().stream().filter(One::movesSlots).map(One::pod).collect(Collectors.toSet());
@@ -248,7 +280,7 @@ public record WorkerRehearsal(List<One> parts, boolean moveTogether) {
                 .isPresent();
     }
 
-    /** Returns the first of the best. */
+    /** Returns the best rehearsal. In a tie, the earliest in the stream wins. */
     private static WorkerRehearsal best(Stream<WorkerRehearsal> several) {
         return several.reduce((a, b) -> BETTER.compare(b, a) > 0 ? b : a).orElseThrow();
     }
@@ -261,11 +293,11 @@ public record WorkerRehearsal(List<One> parts, boolean moveTogether) {
                 return soFar;
             }
         }
-        return soFar.whole();
+        return soFar.withLastPodChecked();
     }
 
-    /** Returns the order that takes the best of the remaining nodes at each place. */
-    private static WorkerRehearsal placeByPlace(List<Candidate> candidates) {
+    /** Builds an order greedily: at each position, it takes the best of the remaining nodes. */
+    private static WorkerRehearsal greedyOrder(List<Candidate> candidates) {
         WorkerRehearsal soFar = new WorkerRehearsal(List.of());
         List<Candidate> rest = new ArrayList<>(candidates);
         while (!rest.isEmpty() && soFar.stop().isEmpty()) {
@@ -274,10 +306,10 @@ public record WorkerRehearsal(List<One> parts, boolean moveTogether) {
             String chosen = soFar.parts().get(soFar.parts().size() - 1).pod();
             rest.removeIf(c -> c.request().podName().equals(chosen));
         }
-        return rest.isEmpty() ? soFar.whole() : soFar;
+        return rest.isEmpty() ? soFar.withLastPodChecked() : soFar;
     }
 
-    private WorkerRehearsal whole() {
+    private WorkerRehearsal withLastPodChecked() {
         List<One> all = new ArrayList<>(parts);
         if (!all.isEmpty()) {
             all.set(all.size() - 1, all.get(all.size() - 1).last());
@@ -294,7 +326,9 @@ public record WorkerRehearsal(List<One> parts, boolean moveTogether) {
         return new WorkerRehearsal(Stream.concat(parts.stream(), Stream.of(one)).toList());
     }
 
-    /** Returns the last node if it is refused or has to wait. Nothing after it is known. */
+    /**
+     * Returns the last simulated node if that node is refused or has to wait. The steps after that node are unknown.
+     */
     public Optional<One> stop() {
         return parts.stream()
                 .skip(Math.max(0, parts.size() - 1))
@@ -336,7 +370,10 @@ public record WorkerRehearsal(List<One> parts, boolean moveTogether) {
                 .sum();
     }
 
-    /** The situation of one node when another one of its cluster has gone into maintenance; of another cluster nothing changes. */
+    /**
+     * Returns the situation of a node after an earlier node has entered maintenance. The situation is unchanged if the
+     * earlier node belongs to another cluster.
+     */
     private static Situation after(Situation s, One before) {
         Situation last = before.rehearsal().last();
         if (s.node().flatMap(last.view()::member).isEmpty()) {

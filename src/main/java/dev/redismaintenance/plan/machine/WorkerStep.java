@@ -5,9 +5,9 @@ import dev.redismaintenance.plan.rehearsal.Rehearsal;
 import java.util.List;
 
 /**
- * One step in the dry-run plan for a whole Kubernetes Node.
+ * One step in the dry-run plan for a whole worker.
  *
- * @param target the name of the Kubernetes Node or the pod
+ * @param target the name of the worker or the pod
  * @param within the resulting steps of the pod's own maintenance, as far as they can be predicted
  */
 public record WorkerStep(Step step, String target, String message, List<Rehearsal.Foreseen> within) {}

@@ -1,2 +1,2 @@
-/** Plans the maintenance of a whole Kubernetes Node: the order of its pods, their evictions, and automatic drains. */
+/** Plans the maintenance of a whole worker: the order of its pods, their evictions, and automatic drains. */
 package dev.redismaintenance.plan.machine;

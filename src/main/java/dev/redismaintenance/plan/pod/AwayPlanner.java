@@ -22,13 +22,14 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The next step for a pod that has left the worker of its maintenance.
+ * Decides the next step for a pod that has moved off the worker of its maintenance.
  *
  * <ol>
- * <li>It is an ordinary node at once: it joins the cluster, replicates its shard, and has no label. It takes its primary role back only
- *     when the maintenance ends.</li>
- * <li>When its worker is back, it is closed once more, so that it can be evicted. That is worth a failover, but no copy of its shard.
- *     A pod with another node ID stays where it is, and so does one that somebody else has changed ({@link ChangesByOthers}).</li>
+ * <li>The pod becomes an ordinary node at once: it joins the cluster, replicates its shard, and loses its maintenance
+ *     label. It takes its primary role back only when the maintenance ends.</li>
+ * <li>When the former worker is back, the pod enters maintenance once more, so that it can be evicted and return. The
+ *     operator accepts a failover for that return, but no copy of the shard. The pod stays where it is if it has a new
+ *     node ID, or if somebody else has changed its role ({@link ChangesByOthers}).</li>
  * </ol>
  */
 public final class AwayPlanner {
@@ -49,14 +50,14 @@ public final class AwayPlanner {
 
     public static Decision decide(Situation situation, Request request) {
         AwayPlanner planner = new AwayPlanner(situation, request);
-        return situation.servesElsewhere() ? planner.serve() : planner.vacate();
+        return situation.servesElsewhere() ? planner.serve() : planner.prepareEviction();
     }
 
     /** Returns the decision for a pod on which nothing is to be done. */
     public static Decision rest(Situation s, Request request) {
         String message = "pod " + request.podName() + " has left worker "
                 + s.subject().machine().orElseThrow() + ", and is an ordinary node";
-        // the others wait until the pod is ready
+        // the other maintenances wait until this pod is ready, so the message names an unready pod as the cause
         boolean ready = s.pod().filter(pod -> pod.ready() && !pod.terminating()).isPresent();
         String first = s.goesBeforeReturn()
                 .filter(peer -> s.subject().presence() == Presence.GOING_HOME)
@@ -72,7 +73,8 @@ public final class AwayPlanner {
             return rest(s, request);
         }
         Optional<Decision> step = s.target().filter(Member::reachable).flatMap(this::join);
-        // a closed pod is no copy for the others, so its label must not wait for what may wait for them
+        // the label is removed even while joining has to wait. Other maintenances do not count a labelled pod as a
+        // copy, and joining may be waiting for these maintenances
         return step.filter(Decision::changes).or(this::unmark).or(() -> step).orElseGet(() -> rest(s, request));
     }
 
@@ -99,7 +101,7 @@ public final class AwayPlanner {
                         "putting pod " + request.podName() + " back into service"));
     }
 
-    private Decision vacate() {
+    private Decision prepareEviction() {
         if (s.recorded().filter(recorded -> !recorded.predecessors().isEmpty()).isPresent()) {
             return Decisions.refuse(Reason.StaysElsewhere, "it has another node ID than on its old worker");
         }
@@ -114,7 +116,11 @@ public final class AwayPlanner {
                 : next;
     }
 
-    /** The end restores no role for a replica. A shard that another maintenance has handed to it goes back anyway. */
+    /**
+     * Returns whether a former replica has become a primary without any maintenance. The eviction would undo that
+     * promotion, and the end of this maintenance would not restore it. If another maintenance has handed the shard to
+     * the replica, the shard is handed back later anyway.
+     */
     private boolean wasPromotedByOthers() {
         Optional<Member> primary = s.target().filter(Member::voter);
         return primary.isPresent()

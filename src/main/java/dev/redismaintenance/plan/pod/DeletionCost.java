@@ -16,25 +16,40 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** What a cluster loses if a pod stops now, without a handover. A cost is low only if servers or the container's state show that. */
+/**
+ * Tells what a cluster loses if a pod stops now, without a handover. The cost counts as low only if the servers or the
+ * state of the container prove it.
+ */
 public enum DeletionCost {
-    /** Its server is of no cluster, is an empty primary, or is stopped while its shard is served or its pod has no data. */
+    /**
+     * Nothing is lost. The server belongs to no cluster, or it is an empty primary. Or the server is already stopped,
+     * and either another pod serves its shard or the pod has no data.
+     */
     NOTHING,
-    /** It is a replica of a primary that goes on serving. */
+    /** One copy is lost. The server is a replica, and its primary goes on serving. */
     COPY,
-    /** Its server is stopped, and its volume may hold the last or the newest copy of a shard. */
+    /** The server is stopped, and the pod's volume may hold the last or the newest copy of a shard. */
     VOLUME,
-    /** Its primary would have fewer replicas than {@code min-replicas-to-write}. */
+    /** Writes would stop, because the server's primary would have fewer replicas than {@code min-replicas-to-write}. */
     WRITES,
-    /** A primary without another copy has failed to write to its disk, and may end when this pod returns with a new address. */
+    /**
+     * A primary without another copy has failed to write to its disk. That primary may exit when this pod returns with
+     * a new address, because it then has to save {@code nodes.conf}.
+     */
     PRIMARY_CRASH,
-    /** It is a primary with a replica that can be elected. */
+    /** The server is a primary. Its shard is down until one of its replicas is elected. */
     ELECTION,
-    /** Its server runs, and no other copy of its shard is known to be as new and to stay. */
+    /**
+     * The server runs and may be the last copy: no other copy of its shard is known to be as recent and to keep
+     * running.
+     */
     LAST_COPY,
     UNKNOWN;
 
-    /** Each server's own word counts, so the result also holds while the nodes disagree. */
+    /**
+     * Returns the cost of stopping the pod. Each server's report about itself is used, so the result also holds while
+     * the nodes disagree.
+     */
     public static DeletionCost of(Situation s) {
         if (isNoClusterNode(s)) {
             return NOTHING;
@@ -57,7 +72,10 @@ public enum DeletionCost {
         return !mayHaveData(s.view(), pod) || areServed(s, shards) ? NOTHING : VOLUME;
     }
 
-    /** A server has served in this very pod if other nodes know it at the pod's address, whatever the pod's status still shows. */
+    /**
+     * Returns whether the pod's files may hold data. If the cluster knows a node at the pod's address, a server has run
+     * in this very pod, even if the pod's status no longer shows that.
+     */
     static boolean mayHaveData(ClusterView view, PodFacts pod) {
         boolean hasServed =
                 view.all().stream().anyMatch(node -> pod.at(node.address().host()));
@@ -68,7 +86,10 @@ public enum DeletionCost {
         return this == NOTHING || this == COPY;
     }
 
-    /** Returns whether the server's own answer, its peers or the annotation ignore show that the pod is of no cluster. */
+    /**
+     * Returns whether the pod belongs to no cluster, as shown by the server's own answer, by the other servers, or by
+     * the annotation {@code redis-maintenance.dev/ignore}.
+     */
     static boolean isNoClusterNode(Situation s) {
         boolean alone =
                 s.target().filter(node -> node.isolated() && !node.voter()).isPresent();
@@ -78,23 +99,28 @@ public enum DeletionCost {
                 && (!s.begun() || alone);
     }
 
-    /** Returns whether every shard that the pod may have data of is served by another pod that stays. */
+    /** Returns whether each shard whose data the pod may hold is served by another pod that is not about to stop. */
     private static boolean areShardsServed(Situation s) {
         return areServed(s, possibleShards(s));
     }
 
-    /** Returns whether a shard that the pod may have data of has no other server that answers and stays. */
+    /**
+     * Returns whether some shard whose data the pod may hold has no other server that answers and is not about to stop.
+     */
     public static boolean mayHaveLastCopy(Situation s) {
         return s.view().blind() || shardsWithoutCopy(s).findAny().isPresent();
     }
 
-    /** Returns the primaries of those shards. */
+    /** Returns the primaries of the shards whose last copy the pod may hold. */
     static Stream<Member> shardsWithoutCopy(Situation s) {
         return possibleShards(s).stream()
                 .filter(primary -> s.view().shardOf(primary.id()).noneMatch(m -> m.reachable() && stays(s, m)));
     }
 
-    /** Returns a primary that the pod's return may end. One that still accepts writes counts only if this pod is its copy. */
+    /**
+     * Returns a primary with a failing disk and no other replica, which may exit when this pod returns with a new
+     * address. A primary that still accepts writes counts only if this pod is its replica.
+     */
     static Optional<Member> endangeredPrimary(Situation s) {
         return s.view()
                 .voters()
@@ -113,7 +139,10 @@ public enum DeletionCost {
                 .orElse(true);
     }
 
-    /** A node without a known primary may be of any shard, like a primary that has failed over, unless a snapshot names its slots. */
+    /**
+     * Returns the primaries of the shards whose data the pod may hold. A node whose shard is unknown, such as a primary
+     * that was replaced in an election, may hold any shard, unless a snapshot names its slots.
+     */
     private static List<Member> possibleShards(Situation s) {
         return shardOf(s.view(), s.target())
                 .or(() -> Optional.of(s.ownersOfShard()).filter(owners -> s.begun() && !owners.isEmpty()))
@@ -143,7 +172,11 @@ public enum DeletionCost {
                 .orElseGet(() -> ofEmpty(s, node));
     }
 
-    /** A primary that is cut off does not learn that it was replaced. It accepts no writes, and would follow its successor. */
+    /**
+     * Returns the primary that has replaced this node while the node was cut off from the cluster. A cut-off primary
+     * does not learn that it was replaced. It accepts no writes, and becomes a replica of its successor when it
+     * reconnects.
+     */
     private static Optional<Member> successor(ClusterView view, Member node, NodeRow own) {
         boolean cutOff = node.failing()
                 && !node.voter()
@@ -153,7 +186,10 @@ public enum DeletionCost {
                 .findFirst();
     }
 
-    /** A silent server whose address no node has is at most a replica, if all primaries of its siblings' cluster answer. */
+    /**
+     * Returns the cost for a server that does not answer, and whose address belongs to no known node. If all primaries
+     * of the cluster answer, that server is at most a replica.
+     */
     private static DeletionCost ofUnidentified(Situation s) {
         boolean mayBeNeeded = s.view()
                 .voters()
@@ -196,8 +232,9 @@ public enum DeletionCost {
     }
 
     /**
-     * A node that has given its slots away still redirects clients, and any empty one may be about to receive some. Nothing moves to a
-     * node in maintenance, and the primaries that have its slots vouch for it while it is silent.
+     * Returns the cost for a primary without slots. A node that has given its slots away still redirects clients. Any
+     * empty node may also be about to receive slots, unless it is in maintenance. If a node in maintenance does not
+     * answer, it is enough that other primaries serve its former slots.
      */
     private static DeletionCost ofEmpty(Situation s, Member node) {
         if (s.mark().filter(mark -> !mark.open()).isPresent()) {
@@ -240,8 +277,10 @@ public enum DeletionCost {
     }
 
     /**
-     * A primary keeps its slots if it restarts before an election. It then has a new replication ID, and the offset of its RDB file or
-     * none. After an append-only file, the offset says nothing of the data (measured on Redis 7.0 and 8.8, and Valkey 9.1).
+     * Returns whether the primary has restarted and lost keys that the replica still has. A primary keeps its slots if
+     * it restarts before an election. The primary then has a new replication ID, and either the offset from its RDB
+     * file or no offset. If the primary has loaded an append-only file, its offset says nothing about its data
+     * (measured on Redis 7.0 and 8.8, and Valkey 9.1).
      */
     private static boolean hasLostKeysOf(Member primary, Member replica) {
         Optional<NodeReport> copy = replica.report().filter(r -> r.keys() > 0 && !replica.receivesStream());

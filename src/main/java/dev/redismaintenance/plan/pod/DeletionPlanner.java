@@ -19,9 +19,10 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Plans the failover before a deletion, a resize or a scale-down. The server stops within seconds whatever is decided here, and an election
- * would then make the same change with a loss. So the failover waits for no turn and asks no safety check: it only has to succeed. Nothing
- * is copied, and the pod is not marked before its server has stopped.
+ * Plans the failover before a deletion, a resize or a scale-down. The server stops within seconds whatever is decided
+ * here. Without the failover, an election would promote a replica anyway, and could lose writes. The failover therefore
+ * waits for no other maintenance and skips the safety checks; this class checks only that the failover can succeed. No
+ * data is copied, and the pod gets no maintenance label before its server has stopped.
  */
 public final class DeletionPlanner {
 
@@ -33,17 +34,23 @@ public final class DeletionPlanner {
         this.deletion = deletion;
     }
 
-    /** Returns empty for any other request. */
+    /** Returns empty unless the request is a deletion, a resize or a scale-down. */
     public static Optional<DeletionPlanner> of(Situation s) {
         return s.automatic().flatMap(AutomaticRequest::deletion).map(deletion -> new DeletionPlanner(s, deletion));
     }
 
-    /** Returns whether the server has stopped without slots. Its successor is then joined as after an eviction. */
+    /**
+     * Returns whether the server has stopped without slots. The operator then joins the restarted server to the
+     * cluster, as it does after an eviction.
+     */
     boolean isOver() {
         return deletion.phase() == Phase.STOPPED && s.begun() && !isPrimary();
     }
 
-    /** The server's own word counts too, because the others learn of a failover later. */
+    /**
+     * Returns whether the node owns slots. The server's report about itself counts too, because the other nodes learn
+     * of a failover later.
+     */
     public boolean isPrimary() {
         return s.target()
                 .filter(node -> node.voter()
@@ -57,7 +64,10 @@ public final class DeletionPlanner {
                 && s.target().filter(Member::reachable).isPresent();
     }
 
-    /** Returns the replica that is in sync and can take over. A replica that is to leave too is held again once it is the primary. */
+    /**
+     * Returns the replica that is in sync and can take over. As a last resort, this can be a replica that is also about
+     * to stop. The webhook holds that replica again once it is the primary.
+     */
     public Optional<Member> replacement() {
         Set<NodeId> gone = new HashSet<>(s.released());
         gone.addAll(deletion.removed());
@@ -81,7 +91,10 @@ public final class DeletionPlanner {
                 .isPresent();
     }
 
-    /** Returns a replica that stays, and that another maintenance will bring back into service. */
+    /**
+     * Returns a replica that no scale-down or update is about to stop, and that another maintenance will bring back
+     * into service.
+     */
     public Optional<Member> replicaInMaintenance() {
         return s.target().filter(Member::voter).stream()
                 .flatMap(primary -> s.view().replicasOf(primary.id()).stream())
@@ -103,7 +116,7 @@ public final class DeletionPlanner {
                     Decisions.wait(Reason.WaitingForPod, "pod " + pod + what + ", so this maintenance ends"));
         }
         if (s.target().filter(Member::reachable).isEmpty()) {
-            // the kubelet reports a restart a moment after it
+            // the server may just have restarted, which the kubelet reports only a moment later
             return Optional.of(
                     s.begun()
                             ? Decisions.wait(Reason.WaitingForPod, "pod " + pod + " does not answer")
@@ -121,7 +134,10 @@ public final class DeletionPlanner {
                 why -> Decisions.refuse(Reason.NoEligibleReplica, "pod " + pod + " stops without a handover: " + why));
     }
 
-    /** A failover of a shard whose slots are in a job may lose their keys (valkey#2724). */
+    /**
+     * Returns why no failover is possible. A failover during an atomic slot migration of the shard may lose the keys of
+     * the migrating slots (valkey#2724).
+     */
     private Optional<String> whyNoFailover() {
         ClusterView view = s.view();
         if (replacement().isEmpty()) {

@@ -30,21 +30,26 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Plans how a primary gives up its slots. It chooses the safest way that the request allows and that leaves the shard enough copies.
+ * Plans how a primary gives up its slots. The planner chooses the safest way that the request allows and that leaves
+ * the shard enough copies.
  *
  * <ol>
- * <li>The best replica takes over. A briefly unavailable replica is waited for, because any other way copies the whole shard.
- * So is one that another maintenance keeps away, or that a person can repair ({@link ReplicaHold}).</li>
- * <li>A spare becomes a replica first ({@link StandIn}), if the shard has no replica or would have too few after the failover. An
- * update borrows none: its empty nodes may be those of a scale-up, which a job is about to join.</li>
- * <li>The slots migrate ({@link SlotsOut}), which leaves fewer voters. Once a migration is recorded, all slots go this way.</li>
+ * <li>The best replica takes over. The planner waits for a briefly unavailable replica, because any other way copies
+ *     the whole shard. It also waits for a replica that another maintenance keeps unavailable, or that a person can
+ *     repair ({@link ReplicaHold}).</li>
+ * <li>A spare becomes a replica first ({@link StandIn}), if the shard has no replica or would have too few after the
+ *     failover. A rolling update borrows no spare, because an empty node may be part of a scale-up, and a job may be
+ *     about to add that node to the cluster.</li>
+ * <li>The slots migrate ({@link SlotsOut}), which leaves fewer voting primaries. Once a migration is recorded, all
+ *     slots go this way.</li>
  * </ol>
  *
- * <p>A node that was promoted during its maintenance waits for the failed primary before it takes the second or third way ({@link
- * Promotion}).
+ * <p>A node that was promoted during its maintenance waits for the failed primary before it takes the second or third
+ * way ({@link Promotion}).
  *
- * <p>Unless the request names the way, the planner avoids any from which the node could not be restored as it is now. A node with a full
- * disk can only fail over. Any other cluster change makes it write {@code nodes.conf} and exit ({@code clusterSaveConfigOrDie}).
+ * <p>Unless the request names the way, the planner avoids any way after which the node could not be restored to its
+ * present state. A node with a full disk can only fail over. Any other change of the cluster makes that node write
+ * {@code nodes.conf} and exit ({@code clusterSaveConfigOrDie}).
  */
 final class DemotionPlanner {
     private enum Way {
@@ -98,7 +103,8 @@ final class DemotionPlanner {
                 Decision own = way == Way.AWAIT_REPLICA
                         ? await()
                         : new Decision.Refuse(Reason.NoEligibleReplica, noCandidateMessage(), verdicts);
-                // only a person joins that replica, and a wait for the turn would hide that
+                // a replica outside the cluster needs a person, so a wait for another maintenance must not hide that
+                // refusal
                 yield Decisions.blocked(Moment.NO_ELIGIBLE_REPLICA, verdicts, Reason.GateRefused)
                         .filter(gate ->
                                 gate.reason() != Reason.WaitingForTurn || own.reason() != Reason.ReplicaNotJoined)
@@ -116,7 +122,10 @@ final class DemotionPlanner {
                 .or(() -> next(way));
     }
 
-    /** Nothing is copied for an eviction that a PodDisruptionBudget would refuse, unless a person has chosen the way. */
+    /**
+     * Keeps the operator from copying data for an eviction that a PodDisruptionBudget would refuse anyway. This does
+     * not apply if a person has chosen the way with {@code demoteNode}.
+     */
     private Optional<Decision> budget(Way way) {
         return s.automatic()
                 .filter(automatic -> (way == Way.SPARE || way == Way.SLOTS)
@@ -124,7 +133,10 @@ final class DemotionPlanner {
                 .flatMap(automatic -> automatic.copy().budget());
     }
 
-    /** Delays every way except a failover, because the others copy the whole shard from what may be its only copy. */
+    /**
+     * Makes a node that was promoted during its maintenance wait for the failed primary, unless a failover is possible.
+     * The other ways copy the whole shard from this node, which may be the only copy.
+     */
     private Optional<Decision> awaitFailedNode(Way way) {
         boolean couldHandOver =
                 request.demoteNode().orElse(true) && s.transfers().isEmpty();
@@ -137,7 +149,8 @@ final class DemotionPlanner {
         return switch (way) {
             case HANDOVER -> Optional.of(handOver(replacement().orElseThrow()));
             case AWAIT_REPLICA -> Optional.of(await());
-            // Pinned first: with one replica more than it needs, the shard would lose one to a shard that has none.
+            // Automatic replica migration is switched off on the replicas first. With the spare, the shard has a
+            // surplus replica, which the servers would move to a shard without a replica.
             case SPARE -> Pin.replicasOf(s, target).or(standIn::next);
             case SLOTS -> slotsOut().move().map(this::explainRefusal);
             case NONE -> Optional.of(Decisions.refuse(Reason.NoEligibleReplica, noCandidateMessage()));
@@ -196,7 +209,8 @@ final class DemotionPlanner {
         if (canReturn) {
             return Way.AWAIT_REPLICA;
         }
-        // the slots could not return to a pod that the update gives the lower limit of its replica
+        // an update that lowers maxmemory moves no slots: the updated pod would get the same lower limit as its
+        // replica, and the slots would not fit back into it
         if (request.demoteNode().isEmpty()
                 && (!s.forUpdate()
                         || UpdateAdvice.withLowerLimit(s.view(), target).isEmpty())) {
@@ -217,7 +231,10 @@ final class DemotionPlanner {
         return s.view().afterReplicate(spare.id(), Optional.of(target.id()));
     }
 
-    /** Treats available replicas as in sync. The planner waits for that anyway, so it must not affect the choice of the way. */
+    /**
+     * Treats available replicas as in sync. The planner waits until they are in sync anyway, so a lagging replica must
+     * not affect the choice of the way.
+     */
     private ClusterView inSync(ClusterView view) {
         ClusterView inSync = view;
         for (Member replica : view.replicasOf(target.id())) {
@@ -280,26 +297,33 @@ final class DemotionPlanner {
                 .or(() -> new ArrivingPods(s).toShardOf(target).map(Peer::podName));
     }
 
-    /** Returns the hold if the replica that would take over cannot replicate. */
+    /** Returns the refusal if the replica that would take over cannot replicate until a person repairs its link. */
     private Optional<Decision> brokenLink() {
         return replacement().or(candidates::returning).flatMap(replica -> ReplicaHold.ofBrokenLink(s, target, replica));
     }
 
-    /** A pod on its way home gives way to each request that waits. So a stalled request stays stalled until that replica is home. */
+    /**
+     * Returns the wait or the refusal while no replica can take over. A replica that is returning to its former worker
+     * pauses that return for every maintenance that waits. A stalled maintenance therefore stays stalled until the
+     * replica has returned, because a wait would block the return.
+     */
     private Decision await() {
         Decision hold = hold();
-        boolean givesWay = s.automatic().filter(AutomaticRequest::stalled).isPresent()
+        boolean replicaIsReturning = s.automatic().filter(AutomaticRequest::stalled).isPresent()
                 && s.peers().stream()
                         .filter(peer -> peer.is(Peer.Is.HOMEWARD) && !peer.is(Peer.Is.AWAY))
                         .flatMap(peer -> peer.node().flatMap(s.view()::member).stream())
                         .anyMatch(node -> node.replicaOf(target.id()));
-        return givesWay && hold instanceof Decision.Wait ? Decisions.refuse(hold.reason(), hold.message()) : hold;
+        return replicaIsReturning && hold instanceof Decision.Wait
+                ? Decisions.refuse(hold.reason(), hold.message())
+                : hold;
     }
 
     private Decision hold() {
         return brokenLink()
                 .or(() -> candidates.returning().map(replica -> candidates.awaitReturning()))
-                // a pod that arrives empty may belong to any shard, and a lost replica is certain
+                // a lost replica is reported before an arriving pod, because a pod that arrives empty may belong to any
+                // shard
                 .or(() -> ReplicaHold.unjoined(s, target)
                         .filter(hold -> s.automatic().orElseThrow().moving().isEmpty()))
                 .or(() -> arriving()

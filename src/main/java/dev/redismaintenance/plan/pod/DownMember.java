@@ -19,14 +19,19 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Decides about a node that is down when its maintenance begins, such as a crashing replica or a server on a worker without power.
+ * Decides about a node that is down when its maintenance begins, such as a crashing replica or a server on a worker
+ * without power.
  *
- * <p>Such a node serves nothing, so it is released once the cluster has marked it as failed and it owns no slot. Its volume counts as the
- * last copy while no other node of its shard is alive. Its settings cannot be recorded, so they are not changed if it returns, and no spare
- * replaces it. The maintenance can therefore end while the node is still down.
+ * <p>Such a node serves nothing, so its pod is released once the cluster has marked the node as failed and the node
+ * owns no slot. The pod's volume counts as the last copy while no other node of the shard is alive. The operator cannot
+ * record the node's settings, so it does not change them if the node returns. No spare replaces the node either. The
+ * maintenance can therefore end while the node is still down.
  */
 public final class DownMember {
-    /** A script may run before the server. No status tells a slow script from a server that never starts. */
+    /**
+     * How long the operator waits for a server after its container has started. A script may run before the server, and
+     * the pod's status does not tell a slow script from a server that never starts.
+     */
     private static final Duration LONGEST_START = Duration.ofMinutes(2);
 
     private DownMember() {}
@@ -36,7 +41,10 @@ public final class DownMember {
         return s.recorded().filter(r -> r.placement().wasDown()).isPresent();
     }
 
-    /** Returns why the maintenance of a pod whose server cannot be read does not begin, or empty if the node is released. */
+    /**
+     * Returns why the maintenance of a pod whose server cannot be read does not begin, or empty if the maintenance may
+     * begin.
+     */
     static Optional<Decision> admit(Situation s, Trouble trouble) {
         ClusterView view = s.view();
         Optional<Member> silent = s.target().filter(t -> trouble.noAnswer() && view.suspected(t));
@@ -92,7 +100,10 @@ public final class DownMember {
                 + (primary.id().equals(node.id()) ? "" : primary.name() + " or ") + "this server";
     }
 
-    /** The other nodes remember a primary that failed over as a primary without slots, so it may have the data of any shard. */
+    /**
+     * Returns the primaries of the shards whose data the node may hold. The other nodes remember a failed and replaced
+     * primary as a primary without slots, so that node may hold the data of any shard.
+     */
     private static List<Member> possibleShards(ClusterView view, Member node) {
         return view.primaryOf(node.id())
                 .filter(Member::voter)
@@ -109,7 +120,10 @@ public final class DownMember {
         return atStart(s) && s.target().filter(s.view()::down).isPresent();
     }
 
-    /** Refuses to move the slots of a node that has returned and was promoted: without its settings, they could not be brought back. */
+    /**
+     * Refuses to move the slots of a node that was down at the start, has returned, and was promoted. The snapshot
+     * lacks the node's settings, and without them the operator could not move the slots back.
+     */
     static Decision withoutSlotMove(Situation s, Decision next) {
         boolean moves = next instanceof Decision.Act act
                 && (act.step() instanceof Step.CountSlots || act.step() instanceof Step.RecordTransfers);
@@ -125,8 +139,9 @@ public final class DownMember {
     }
 
     /**
-     * Returns whether the maintenance ends without a step on the node. A former primary that has returned follows its successor by itself,
-     * and must not become the empty primary as which it was recorded.
+     * Returns whether the maintenance can end without any step on the node. A former primary that has returned becomes
+     * a replica of its successor by itself. The snapshot recorded that node as an empty primary, and the operator must
+     * not restore that role.
      */
     public static boolean needsNoRestore(Situation s) {
         return atStart(s)
@@ -137,8 +152,9 @@ public final class DownMember {
     }
 
     /**
-     * A recreated pod may start empty, and only the snapshot tells where it belongs. A pod on a dead worker terminates for ever,
-     * so a terminating pod counts only if it has started empty before.
+     * Returns whether the pod is being recreated. The maintenance then waits, because the pod may start empty, and only
+     * the snapshot tells to which shard it belongs. A terminating pod counts only if it has started empty before,
+     * because a pod on a dead worker stays terminating for ever.
      */
     private static boolean isRestarting(Situation s) {
         Recorded recorded = s.recorded().orElseThrow();
@@ -170,7 +186,7 @@ public final class DownMember {
                 && recorded.placement().own().slots().isEmpty();
     }
 
-    /** Returns what remains to be told at the end, if {@link #needsNoRestore} holds. */
+    /** Returns the remarks for the status at the end, if {@link #needsNoRestore} holds. */
     public static List<String> remarks(Situation s) {
         return s.target().filter(Member::reachable).isPresent()
                 ? List.of()

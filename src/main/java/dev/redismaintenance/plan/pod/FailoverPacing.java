@@ -20,9 +20,10 @@ import java.util.stream.Stream;
 /**
  * Holds a step back while a failover is pending, or while the servers would refuse another election.
  *
- * <p>The servers answer OK and show the result later, or never. No step is taken until it shows: a maintenance that ended in that moment
- * would take the cluster for restored, and the failover would follow. A failover that the servers give up stalls the shard's writes for
- * up to twice {@link Setting#FAILOVER_TIMEOUT} (5 s by default), so the next attempt waits that long.
+ * <p>A server answers {@code CLUSTER FAILOVER} with OK, and shows the result later or never. The operator takes no step
+ * until the result shows. Otherwise a maintenance could see the old roles and end as restored, and the failover would
+ * happen afterwards. A failover that the servers give up pauses the shard's writes for up to twice
+ * {@link Setting#FAILOVER_TIMEOUT} (5 s by default), so the next attempt waits that long.
  */
 public final class FailoverPacing {
     private static final Duration SHORTEST_WAIT = Duration.ofSeconds(10);
@@ -54,7 +55,8 @@ public final class FailoverPacing {
                                     + PAUSE.toSeconds() + " s",
                             decision.gates()));
         }
-        // views differ while a failover takes effect
+        // the nodes disagree while this maintenance's failover takes effect, so that is reported as a wait for the
+        // failover
         boolean ownViews = failover.maintenance().equals(maintenance) && decision.reason() == Reason.WaitingForViews;
         if ((decision instanceof Decision.Act || ownViews) && age.compareTo(timeout(view, failover.watched())) < 0) {
             String which = failover.handover()

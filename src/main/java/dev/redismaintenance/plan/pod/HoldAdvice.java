@@ -21,8 +21,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Adds the safest way out to the message of a maintenance for which the webhook holds a pod. It names a command only if that loses nothing,
- * and otherwise says what a deletion would cost.
+ * Adds advice to the message of a maintenance whose pod the webhook holds: the safest way to end the wait. If deleting
+ * a pod could lose data or stop a shard, the advice says so.
  */
 final class HoldAdvice {
     private static final Set<Reason> WAITS_FOR_SERVERS = Set.of(
@@ -45,7 +45,11 @@ final class HoldAdvice {
         this.stopped = s.subject().stopped();
     }
 
-    /** A maintenance that the webhook has started outlasts the request on its pod. A person's maintenance may get such a request. */
+    /**
+     * Adds the advice if somebody is trying to stop the pod. The kind of the request comes from the automatic
+     * maintenance, which lasts longer than the request that is recorded on the pod. For a manual maintenance, the kind
+     * comes from the pod.
+     */
     static Decision addTo(Decision decision, Situation s) {
         return s.automatic()
                 .flatMap(AutomaticRequest::kind)
@@ -81,8 +85,12 @@ final class HoldAdvice {
                 .collect(Collectors.joining());
     }
 
-    /** @param alsoByHand a pod that the update does not repair is named too */
-    private Optional<String> repair(boolean alsoByHand) {
+    /**
+     * Returns how to bring back a stopped pod that blocks this maintenance.
+     *
+     * @param includeManualRepair whether to name a stopped pod even if only a person can repair it
+     */
+    private Optional<String> repair(boolean includeManualRepair) {
         List<PodFacts> down = stopped.all().stream()
                 .filter(this::isInTheWay)
                 .sorted(Comparator.comparing((PodFacts pod) ->
@@ -96,14 +104,17 @@ final class HoldAdvice {
                 .map(pod -> "Pod " + pod.name() + " is down, and its update is still to come. " + replacement(pod)
                         + ": kubectl delete pod " + pod.name() + namespace)
                 .or(() -> down.stream()
-                        .filter(pod -> alsoByHand)
+                        .filter(pod -> includeManualRepair)
                         .findFirst()
                         .map(pod -> "Pod " + pod.name()
                                 + " is down. Bring its server back; this shows the cause: kubectl describe pod "
                                 + pod.name() + namespace));
     }
 
-    /** A replica with a local volume cannot start on the worker that is being drained. */
+    /**
+     * Advises ending the drain if a pending replica may be waiting for the drained worker. A replica whose local volume
+     * is on that worker cannot start while the worker is cordoned.
+     */
     private Optional<String> pendingReplica(Reason reason) {
         Optional<String> cordoned = s.pod().filter(PodFacts::nodeClosed).flatMap(PodFacts::kubernetesNode);
         return stopped.all().stream()
@@ -116,7 +127,10 @@ final class HoldAdvice {
                         + worker + ", end the drain: kubectl uncordon " + worker));
     }
 
-    /** A pod that is only starting needs no help, and a replica of another shard holds nothing up. */
+    /**
+     * Returns whether the stopped pod blocks this maintenance and needs a person. A pod that is only starting needs no
+     * help, and a replica of another shard blocks nothing.
+     */
     private boolean isInTheWay(PodFacts pod) {
         Optional<Member> primary = s.view()
                 .ofPod(pod.name())
@@ -140,7 +154,10 @@ final class HoldAdvice {
         return DeletionCost.ofStopped(s, pod) == DeletionCost.NOTHING;
     }
 
-    /** A server that is down cannot say where its data is, and a claim may be there for logs or a side container. */
+    /**
+     * Says what deleting the stopped pod would lose. The text leaves the check to the reader, because a stopped server
+     * cannot say where its data is, and a volume claim may exist only for logs or a sidecar.
+     */
     private String replacement(PodFacts pod) {
         return isDispensable(pod)
                 ? "Replace it now, which loses no data"
@@ -157,7 +174,10 @@ final class HoldAdvice {
                 .findFirst();
     }
 
-    /** These refusals advise an empty node, which an update does not borrow. */
+    /**
+     * Explains how to use an existing empty node by hand. These refusals advise adding an empty node, but the operator
+     * borrows no empty node during a rolling update.
+     */
     private Optional<String> unusedSpare(Reason reason) {
         boolean advised = Set.of(Reason.KeyTooBig, Reason.NoEligibleReplica, Reason.InsufficientCapacity)
                 .contains(reason);
@@ -170,7 +190,10 @@ final class HoldAdvice {
                                 + ", run CLUSTER REPLICATE " + node.id().value() + " on it"));
     }
 
-    /** No wait and no repair lets such a pod go, so its owner has to know the price and the command. */
+    /**
+     * Names the cost of stopping a pod from which nothing can take over, and the command that allows the stop. No wait
+     * and no repair would ever release such a pod.
+     */
     private Optional<String> withoutSuccessor(Reason reason) {
         PodFacts pod = s.pod().orElseThrow();
         String data = pod.volumes().isEmpty()

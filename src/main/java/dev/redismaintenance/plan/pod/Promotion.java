@@ -22,7 +22,10 @@ import java.util.Optional;
  * replica, and can then take the shard over again.
  */
 public final class Promotion {
-    /** Kubernetes waits this long before it replaces the pods of an unreachable Node, and at most this long to restart a container. */
+    /**
+     * How long the operator waits for the failed primary. Kubernetes waits this long before it replaces the pods of an
+     * unreachable worker, and at most this long before it restarts a container.
+     */
     static final Duration WAIT_FOR_FAILED_NODE = Duration.ofMinutes(5);
 
     private Promotion() {}
@@ -46,8 +49,9 @@ public final class Promotion {
     }
 
     /**
-     * Returns a wait, or empty if the node was not promoted or the waiting time is over. An automatic maintenance waits for the failed
-     * node as for any absent replica. That wait knows the deadline of the worker, and whether the node can return at all.
+     * Returns a wait, or empty if the node was not promoted or the waiting time is over. An automatic maintenance gets
+     * no wait here, because it waits for the failed node as for any absent replica. That general wait considers the
+     * deadline of the worker, and whether the node can return at all.
      */
     static Optional<Decision> await(Situation s, Request request) {
         return since(s, request)
@@ -61,7 +65,10 @@ public final class Promotion {
                                 + ", and then looks for another way"));
     }
 
-    /** Detects an election that no observation has seen. Each election raises the winner's epoch (clusterHandleSlaveFailover). */
+    /**
+     * Detects an election that happened while the operator was not looking. Each election raises the winner's epoch
+     * (clusterHandleSlaveFailover).
+     */
     private static boolean elected(Situation s) {
         Placement recorded = s.recorded().orElseThrow().placement();
         Member node = s.target().orElseThrow();

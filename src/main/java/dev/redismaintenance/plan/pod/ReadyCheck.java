@@ -8,7 +8,7 @@ import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.Trouble;
 import java.util.Set;
 
-/** Keeps a maintenance from saying that its pod may stop while {@link ReleasePlanner} holds it. */
+/** Keeps a maintenance from saying that its pod may stop while {@link ReleasePlanner} does not release that pod. */
 public final class ReadyCheck {
 
     private static final Set<Reason> AT_REST =
@@ -16,7 +16,10 @@ public final class ReadyCheck {
 
     private ReadyCheck() {}
 
-    /** The situation must be observed, because the servers' own answers count, and a rehearsal does not foresee those. */
+    /**
+     * Returns the decision, or a wait or refusal if the pod must not stop. The situation must come from a real
+     * observation. The check uses each server's report about itself, and a dry run does not simulate these reports.
+     */
     public static Decision apply(Decision decided, Situation s, Request request) {
         if (!s.begun() || !AT_REST.contains(decided.reason())) {
             return decided;
@@ -30,9 +33,9 @@ public final class ReadyCheck {
             return new Decision.Refuse(
                     Reason.LastCopy, lastCopy(s, request.podName()).message(), decided.gates());
         }
-        boolean saysSo = decided.reason() == Reason.InMaintenance
+        boolean allowsStop = decided.reason() == Reason.InMaintenance
                 || (decided.reason() == Reason.WaitingForRelease && request.scope() == Scope.MOVE);
-        if (!saysSo) {
+        if (!allowsStop) {
             return decided;
         }
         String message = "pod " + request.podName() + " must not stop yet, because " + HoldText.of(s, release.cost());
@@ -41,7 +44,10 @@ public final class ReadyCheck {
                 : new Decision.Refuse(Reason.NoLongerSafe, message, decided.gates());
     }
 
-    /** Returns why the worker of a pod that runs nowhere has to stay. */
+    /**
+     * Returns why the former worker of an unscheduled pod must not be shut down: the pod's volume may hold the last
+     * copy.
+     */
     public static Trouble lastCopy(Situation s, String pod) {
         String repair = DeletionCost.shardsWithoutCopy(s)
                 .flatMap(primary -> s.view().shardOf(primary.id()))

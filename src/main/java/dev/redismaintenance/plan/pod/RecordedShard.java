@@ -15,7 +15,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Finds the shard that a snapshot has for its node. After a rebalance, the shard has other slots, and its nodes lead to it. */
+/**
+ * Finds the present primary of the shard to which a snapshot's node belonged. The shard is normally found by its
+ * recorded slots. After a rebalance the shard has other slots, and is found through its recorded nodes.
+ */
 final class RecordedShard {
     private RecordedShard() {}
 
@@ -34,7 +37,7 @@ final class RecordedShard {
                 .flatMap(id -> s.view().primaryOf(nodes.id(id)).stream())
                 .filter(primary -> primary.slots().intersects(slots))
                 .findFirst()
-                // the node has lost its ID, and the shard had no other node when it was recorded
+                // last resort: the node has lost its ID, and the snapshot has no other node of the shard
                 .or(() -> s.view()
                         .voters()
                         .filter(primary -> primary.slots().hasMostOf(slots))

@@ -11,10 +11,11 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Detects a running server that rejects the operator. The operator can then neither keep it in its shard nor restore it later.
+ * Detects a running server that rejects the operator. The operator can then neither keep that server in its shard nor
+ * restore its settings later.
  *
- * <p>A restart resets run-time settings, including users that {@code ACL SETUSER} created. The worker may still be serviced while the other
- * nodes report that the server owns no slot.
+ * <p>A restart resets run-time settings, including users that {@code ACL SETUSER} created. The worker may still be
+ * serviced while the other nodes report that the server owns no slot.
  */
 public final class RefusingServer {
     /** Reasons for which a server rejects the operator until someone fixes the cause. */
@@ -43,7 +44,10 @@ public final class RefusingServer {
                 .map(t -> Decisions.refuse(t.reason(), explained(s, t)));
     }
 
-    /** Adds a hint if the other nodes accept the same login: this server has then lost it in a restart. */
+    /**
+     * Adds a hint if the other nodes accept the same login: this server has then lost the user or the password in a
+     * restart.
+     */
     static String explained(Situation s, Trouble trouble) {
         long others = s.view().all().stream()
                 .filter(m -> m.reachable() && !s.node().equals(Optional.of(m.id())))

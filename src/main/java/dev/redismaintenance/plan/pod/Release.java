@@ -1,23 +1,28 @@
 package dev.redismaintenance.plan.pod;
 
-/** Whether a pod may stop now, and why. Only {@link ReleasePlanner} makes one. */
+/** Tells whether a pod may stop now, and why. Only {@link ReleasePlanner} creates this result. */
 public record Release(Cause cause, DeletionCost cost) {
 
     /** Why a pod is released or held. */
     public enum Cause {
-        /** Released: its maintenance has nothing left to do. */
+        /** Released: the pod's maintenance has nothing left to do. */
         PREPARED,
-        /** Released: it has nothing to hand over, and waiting for its maintenance would protect nothing. */
+        /** Released: the pod has nothing to hand over, and waiting for its maintenance would protect nothing. */
         UNNEEDED,
-        /** Released: it was before, and the cluster can still do without it. */
+        /** Released: the pod was released earlier, and the cluster can still do without it. */
         CONFIRMED,
-        /** Held: the cluster needs it, or nothing shows that it does not. The cost says what for. */
+        /**
+         * Held: the cluster needs the pod, or nothing proves the opposite. The cost says what the pod is needed for.
+         */
         NEEDED,
-        /** Held: a replica that the same update has replaced has no copy yet. */
+        /** Held: a replica that the same update has replaced has not copied its shard yet. */
         AWAITS_COPY,
-        /** Held: its maintenance is the better way, because that waits for the pod's return. */
+        /**
+         * Held: the pod waits for its maintenance, which is safer because a maintenance also waits for the pod's
+         * return.
+         */
         AWAITS_MAINTENANCE,
-        /** Held: nothing wants it to leave. */
+        /** Held: the pod is in service or returning to service, and nobody is trying to stop it. */
         IN_SERVICE
     }
 

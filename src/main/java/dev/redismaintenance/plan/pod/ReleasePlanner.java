@@ -15,13 +15,17 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Decides between hold and release. The label, the webhook's answer, {@code Ready} and {@code Drainable} all come from this pure function.
+ * Decides whether a pod may stop (is released) or is held. The pod's label, the webhook's answer, {@code Ready} and
+ * {@code Drainable} all come from this pure function.
  *
  * <ol>
- * <li>A pod that the cluster needs is held, and so is one of which that is unknown ({@link DeletionCost}).</li>
+ * <li>A pod is held if the cluster needs it, or if the operator cannot tell whether the cluster needs it
+ *     ({@link DeletionCost}).</li>
  * <li>A pod whose maintenance has done its work is released.</li>
- * <li>A release lasts while the first rule allows it, and the pod is still to leave.</li>
- * <li>A hold has to protect something. So the webhook's pods are also released if their maintenance does not advance.</li>
+ * <li>A released pod stays released while the first rule allows that, and while somebody still wants to stop the
+ *     pod.</li>
+ * <li>Holding a pod has to protect something. A pod that the webhook holds is therefore also released if the cluster
+ *     does not need the pod and its maintenance makes no progress.</li>
  * </ol>
  */
 public final class ReleasePlanner {
@@ -46,7 +50,7 @@ public final class ReleasePlanner {
         }
         boolean stalled = request.progress() == ReleaseRequest.Progress.STALLED;
         DisruptionApproval approval = s.pod().map(PodFacts::leave).orElse(DisruptionApproval.NONE);
-        // without the webhook, the label says that the safety checks pass
+        // without the webhook, the label promises that the safety checks pass, so a stalled maintenance withdraws it
         if (approval.released() && (!stalled || request.kind().isPresent() || approval.unneeded())) {
             return Release.Cause.CONFIRMED;
         }
@@ -54,8 +58,14 @@ public final class ReleasePlanner {
     }
 
     /**
-     * An update keeps the volume claims but no emptyDir, and may be what repairs a server whose container a script keeps running. The
-     * webhook does not hold a container that crashes. An override of the checks never stops a primary.
+     * Returns whether the cost of stopping the pod is acceptable. Two cases are accepted beside a harmless cost.
+     *
+     * <ul>
+     * <li>An update may replace a pod whose server is down while a script keeps the container running, because the
+     *     update may be the repair. The update keeps the volume claims, but it would lose data in an emptyDir. (The
+     *     webhook does not hold a crashing container at all.)</li>
+     * <li>A person has overridden the safety checks. An override never lets a primary with slots stop.</li>
+     * </ul>
      */
     private static boolean isAcceptable(Situation s, ReleaseRequest request, DeletionCost cost) {
         boolean repairs = cost == DeletionCost.VOLUME
@@ -91,8 +101,9 @@ public final class ReleasePlanner {
     }
 
     /**
-     * A drain that a primary holds up gains nothing from a replica's eviction, and a local volume would keep that copy down meanwhile. The
-     * exception is a replica that its primary waits for.
+     * Returns whether a replica is held because a primary on the same worker still blocks the drain. Evicting the
+     * replica would not speed the drain up, and with a local volume the replica would stay down meanwhile. The
+     * exception is a replica that has to move to another worker before it can take over from its primary.
      */
     private static boolean staysForPrimary(Situation s, ReleaseRequest request) {
         return request.is(LeaveRequest.Kind.Drain)
@@ -103,7 +114,10 @@ public final class ReleasePlanner {
                         .anyMatch(Member::voter);
     }
 
-    /** Returns a replica that the update has replaced, and that has no copy although its primary works. A bad update would take all. */
+    /**
+     * Returns a replica that the update has replaced, and that does not replicate although its primary works. The
+     * update then has to pause, because a faulty update would otherwise break all replicas.
+     */
     static Optional<Member> updatedWithoutCopy(Situation s) {
         Optional<Revision> own = s.pod()
                 .flatMap(PodFacts::revision)

@@ -7,15 +7,18 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * What has asked a pod to leave, and how far its maintenance is.
+ * Holds the input for {@link ReleasePlanner}: who wants to stop a pod, and how far the pod's maintenance is.
  *
- * @param kind empty unless the webhook holds the pod
- * @param hold what the present reason of the maintenance protects
- * @param lasted for how long it has had that reason
+ * @param kind the kind of request that would stop the pod; empty unless the webhook holds the pod
+ * @param hold what holding the pod protects, given the present reason of the maintenance
+ * @param lasted how long the maintenance has had that reason
  */
 public record ReleaseRequest(Optional<LeaveRequest.Kind> kind, Progress progress, Hold hold, Duration lasted) {
 
-    /** Most refusals last only while gossip spreads. */
+    /**
+     * How long a reason has to last before a pod is released without its maintenance. Most refusals last only while
+     * gossip spreads.
+     */
     private static final Duration STEADY = Duration.ofSeconds(3);
 
     /** How far the maintenance is. */
@@ -23,13 +26,16 @@ public record ReleaseRequest(Optional<LeaveRequest.Kind> kind, Progress progress
         /** The pod returns to service, or has done so. */
         ENDING,
         UNDER_WAY,
-        /** It is refused, or has waited for too long. */
+        /** The maintenance is refused, or has waited for too long. */
         STALLED,
         /** The safety checks pass without the pod, and no step is left. */
         PREPARED
     }
 
-    /** Returns a request that no pod is released for anew. It only asks whether an existing release still holds. */
+    /**
+     * Returns a request that only asks whether an existing release still holds. It never releases a running cluster
+     * node that was not released before.
+     */
     public static ReleaseRequest toConfirm(Optional<LeaveRequest.Kind> kind) {
         return new ReleaseRequest(kind, Progress.UNDER_WAY, Hold.TURN, Duration.ZERO);
     }

@@ -15,14 +15,20 @@ import java.util.stream.Stream;
  * closes the link when the buffer exceeds its limit ({@code closeClientOnOutputBufferLimitReached}). The next copy meets the same limit.
  */
 public final class RepeatedCopies {
-    /** Redis refuses CLUSTER NODES while it loads, so the same wait has several reasons in turn. */
+    /**
+     * The reasons that the wait for one copying replica can have. The reason alternates, because Redis refuses CLUSTER
+     * NODES while it loads data.
+     */
     private static final Set<Reason> WAITS =
             Set.of(Reason.WaitingForReplica, Reason.WaitingForPod, Reason.ServerLoading);
 
     private RepeatedCopies() {}
 
     /**
-     * @param reported this refusal is stored already, perhaps from a process that has counted for longer
+     * Returns the planned decision, or a refusal if the awaited copy keeps restarting.
+     *
+     * @param reported whether the maintenance is already stalled for this reason. An earlier operator process may have
+     *     counted the copies for longer than this process
      * @param otherOperator sentences about another operator that may be the cause
      */
     public static Decision explain(Decision planned, Situation s, boolean reported, Optional<String> otherOperator) {

@@ -23,7 +23,10 @@ final class ReplicaHold {
 
     private ReplicaHold() {}
 
-    /** Returns the hold for a replica that another maintenance or a drain keeps away, or that runs outside the cluster. */
+    /**
+     * Returns the wait or the refusal for a replica that is unavailable because of another maintenance or a drain, or
+     * that runs outside the cluster.
+     */
     static Optional<Decision> ofAbsent(Situation s, Member primary) {
         return away(s, primary).or(() -> unjoined(s, primary));
     }
@@ -54,7 +57,10 @@ final class ReplicaHold {
                                 + join(s.view(), primary, server, old) + " " + OR_MIGRATE)));
     }
 
-    /** REPLICATE fails until the handshake of MEET has ended, which takes a few runs of {@code clusterCron}, ten a second. */
+    /**
+     * Returns the commands that make the empty server a replica. They sleep after MEET, because REPLICATE fails until
+     * the handshake has ended. The handshake takes a few runs of {@code clusterCron}, which runs ten times a second.
+     */
     private static String join(ClusterView view, Member primary, Member server, Member old) {
         String meet = " CLUSTER MEET " + ShellText.quote(primary.address().host()) + " "
                 + primary.address().port();
@@ -70,7 +76,7 @@ final class ReplicaHold {
                 + "; " + CliCommand.on(all, "CLUSTER FORGET " + old.id().value());
     }
 
-    /** Returns the hold for a replica whose link stays down until a person repairs it. */
+    /** Returns the refusal for a replica whose link stays down until a person repairs it. */
     static Optional<Decision> ofBrokenLink(Situation s, Member primary, Member replica) {
         boolean overdue = s.automatic()
                 .filter(request -> request.overdue().contains(replica.id()))

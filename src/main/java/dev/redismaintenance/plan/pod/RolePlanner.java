@@ -21,14 +21,16 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Chooses other roles than the recorded ones after a {@link Relocation}, so that the cluster can still lose any one worker.
- * If it could lose any one zone, roles that keep this come first.
+ * Chooses other roles than the recorded roles after pods have moved to other workers ({@link Relocation}), so that the
+ * cluster can still lose any one worker. If the cluster could lose any one zone before, roles that preserve that are
+ * preferred.
  *
  * <ol>
  * <li>A node gets its shard back whenever that leaves no worker with too many primaries.</li>
- * <li>Otherwise it stays a replica, if that is enough.</li>
- * <li>Otherwise the maintenance that ends last fails shards over ({@link PrimarySpread}).</li>
- * <li>If no failovers are enough, or a safety check refuses them, the recorded role is restored, and the risk is reported.</li>
+ * <li>Otherwise the node stays a replica, if that avoids the risk.</li>
+ * <li>Otherwise the maintenance that ends last fails other shards over ({@link PrimarySpread}).</li>
+ * <li>If no failovers can avoid the risk, or a safety check refuses them, the recorded role is restored and the risk is
+ *     reported.</li>
  * </ol>
  */
 final class RolePlanner {
@@ -45,7 +47,10 @@ final class RolePlanner {
         return Relocation.of(s).map(relocation -> new RolePlanner(s, relocation));
     }
 
-    /** Returns whether the failback waits until lent spares are home, because it may not be wanted. */
+    /**
+     * Returns whether the failback waits until the borrowed spares have returned to their former roles. The failback
+     * would put too many primaries on one worker or zone, so it may turn out to be unwanted.
+     */
     boolean postponesFailback(Member owner, Member node) {
         return relocation.exposureWith(node) > 0 && (relocation.endsLast() || keeps(owner, node));
     }
@@ -85,9 +90,13 @@ final class RolePlanner {
                         + f.from().name() + " to " + f.to().name() + ", " + why);
     }
 
-    /** A replica with a broken link is not waited for: the end of a maintenance must not depend on another shard's repair. */
+    /**
+     * Returns the replicas that may take over from the primary. A replica with a broken link is left out instead of
+     * waited for, because the end of a maintenance must not depend on the repair of another shard.
+     */
     private List<Member> eligible(Member primary) {
-        // the slots of a node that gave them away would be taken back from its replica
+        // a node whose slots were migrated does not fail over, because the restore would take the slots back from its
+        // replica
         if (s.recorded().filter(Recorded::slotsMoved).isPresent() && s.node().equals(Optional.of(primary.id()))) {
             return List.of();
         }
@@ -100,19 +109,22 @@ final class RolePlanner {
                 .toList();
     }
 
-    /** Somebody has made it a replica here, and it stays one. */
+    /**
+     * Returns whether somebody has moved the replica here from another shard since the snapshot. Such a replica is not
+     * promoted.
+     */
     private boolean isFromOtherShard(Member replica, Member primary) {
         SlotRanges recorded = s.recorded().orElseThrow().placement().shardSlots(replica.id());
         return !recorded.isEmpty() && !recorded.intersects(primary.slots());
     }
 
     private boolean mayTakeOver(Member replica, Member primary) {
-        // the two would change roles
+        // after the failover, the present primary has to replicate from the present replica
         if (!TakeoverChecks.alwaysReplicates(/* replica= */ primary, /* primary= */ replica)) {
             return false;
         }
-        // the users and modules in use are read only for the node's own shard, so elsewhere any difference may break
-        // the application
+        // the operator reads which users and modules are in use only for the node's own shard. In any other shard,
+        // every difference may break the application
         if (Mismatches.exist(primary, replica)
                 && s.ownersOfShard().stream().noneMatch(owner -> owner.id().equals(primary.id()))) {
             return false;

@@ -14,10 +14,11 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * A scale-down removes the last copy of a shard, while other shards stay. It is found by a pure function.
+ * Detects that a scale-down removes the last copy of a shard, while other shards stay. The detection is a pure
+ * function.
  *
- * @param forGood no volume keeps the keys, so the pod is held
- * @param message for a hold a clause after "because", and otherwise sentences
+ * @param forGood whether the keys would be lost because no volume keeps them. The webhook then holds the pod
+ * @param message a clause that follows "because" if the pod is held, and otherwise whole sentences
  */
 public record ScaleDownLoss(boolean forGood, String message) {
 
@@ -56,7 +57,10 @@ public record ScaleDownLoss(boolean forGood, String message) {
         return s.view().shardOf(primary.id()).anyMatch(member -> !removed.contains(member.id()) && !member.failing());
     }
 
-    /** A replica may go before a primary that is removed too. That primary is judged when its own deletion is asked for. */
+    /**
+     * Returns whether the shard still has a copy after this node has stopped. A replica may stop even if the scale-down
+     * removes its primary too. The primary is checked when its own deletion is requested.
+     */
     private static boolean keepsCopy(Situation s, Member node, Member primary, Set<NodeId> removed) {
         boolean followsPrimary = node.role() == Role.REPLICA
                 && (primary.reachable() || node.receivesStream())
@@ -73,7 +77,10 @@ public record ScaleDownLoss(boolean forGood, String message) {
                 && replica.pod().filter(PodFacts::terminating).isEmpty();
     }
 
-    /** A volume that is no claim outlasts its pod unless it is an emptyDir. A silent server is taken to save its keys. */
+    /**
+     * Returns whether the keys survive on a volume. A volume without a claim outlasts its pod, unless it is an
+     * emptyDir. A server that does not answer is assumed to save its keys.
+     */
     private static boolean keepsFiles(Member node, PodFacts pod, ScaleDown scaleDown) {
         boolean volumeStays = pod.volumes().isEmpty()
                 ? pod.reach().container().writesVolume() && !pod.reach().restartsWithData()
@@ -83,7 +90,10 @@ public record ScaleDownLoss(boolean forGood, String message) {
         return volumeStays && !savesNothing;
     }
 
-    /** The command also empties the other shards that the scale-down removes, because the slots must not go there. */
+    /**
+     * Returns the advice for avoiding the loss. The rebalance command also empties the other shards that the scale-down
+     * removes, because the slots must not move to those shards.
+     */
     private static String wayOut(Situation s, Member node, Member primary, Set<NodeId> removed) {
         if (!node.equals(primary) || !node.reachable()) {
             return "Or wait until its shard has a primary that answers";

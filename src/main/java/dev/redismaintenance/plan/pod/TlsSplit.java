@@ -13,13 +13,17 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Stops an update that switches {@code tls-cluster} on or off. The cluster bus speaks either TLS or plain text, so the first updated server
- * reaches no other one (measured on Valkey 9.1). No wait and no {@code CLUSTER MEET} ends that.
+ * Stops an update that switches {@code tls-cluster} on or off. The cluster bus speaks either TLS or plain text, so the
+ * first updated server reaches no other server (measured on Valkey 9.1). Neither waiting nor {@code CLUSTER MEET}
+ * reconnects that server.
  */
 final class TlsSplit {
     private TlsSplit() {}
 
-    /** Returns a server without slots whose cluster bus differs from that of all primaries. */
+    /**
+     * Returns a server without slots whose {@code tls-cluster} setting differs from the setting of all answering
+     * primaries.
+     */
     static Optional<Member> cutOff(ClusterView view) {
         List<Boolean> ofVoters = view.voters()
                 .filter(Member::reachable)
@@ -31,7 +35,7 @@ final class TlsSplit {
                 .findFirst();
     }
 
-    /** Returns the decision with the cause, or empty if that is of no concern to it. */
+    /** Returns a decision that names the TLS mismatch as the cause, or empty if no mismatch affects the decision. */
     static Optional<Decision> explain(Decision decision, Situation s) {
         return cutOff(s.view()).flatMap(server -> {
             boolean own = s.node().equals(Optional.of(server.id()));

@@ -22,8 +22,9 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Names the commands after which an update can go on that changes the password, the certificate authority or {@code maxmemory}. Updated
- * and outdated servers do not work together then, so the commands give the outdated ones the new value while they run.
+ * Advises the commands that unblock a rolling update which changes the password, the certificate authority or
+ * {@code maxmemory}. Updated and outdated servers cannot work together during such an update. The commands give the
+ * outdated servers the new value while they run.
  */
 final class UpdateAdvice {
     private static final Set<Reason> FOR_MEMORY = Set.of(Reason.InsufficientCapacity, Reason.NoEligibleReplica);
@@ -52,7 +53,10 @@ final class UpdateAdvice {
                 .orElse(decision);
     }
 
-    /** Returns a replica that lacks only the {@code maxmemory} to take over, if the primary could evict keys down to that. */
+    /**
+     * Returns a replica that cannot take over only because its {@code maxmemory} is lower than the primary's. The
+     * primary must be able to evict enough keys to fit into that lower limit.
+     */
     static Optional<Member> withLowerLimit(ClusterView view, Member primary) {
         return primary.report().filter(NodeReport::evicts).map(NodeReport::memory).stream()
                 .flatMap(memory -> view.replicasOf(primary.id()).stream()
@@ -91,7 +95,10 @@ final class UpdateAdvice {
                 .map(updated -> password(view, updated));
     }
 
-    /** The password passes through standard input, because the arguments of an exec appear in the audit log. */
+    /**
+     * The password passes through standard input, because the arguments of {@code kubectl exec} appear in the
+     * Kubernetes audit log.
+     */
     private static String password(ClusterView view, Member updated) {
         int wanted = updated.credentials().password();
         List<Member> outdated = servers(
@@ -124,7 +131,10 @@ final class UpdateAdvice {
                                 + " ACL SETUSER default \">$new\"");
     }
 
-    /** Setting a file to the name that it has makes the server read all its TLS files again ({@code VOLATILE_CONFIG} in config.c). */
+    /**
+     * Advises reloading the TLS files. The command sets {@code tls-cert-file} to its present value, which makes the
+     * server read all its TLS files again ({@code VOLATILE_CONFIG} in config.c).
+     */
     private static Optional<String> authority(ClusterView view) {
         Optional<Member> updated = servers(view, m -> m.credentials().authority() != 0).stream()
                 .max(BY_START)

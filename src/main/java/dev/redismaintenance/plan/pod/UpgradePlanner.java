@@ -12,7 +12,10 @@ import java.util.Optional;
 public final class UpgradePlanner {
     private UpgradePlanner() {}
 
-    /** Returns empty if no such setting is left. A dry run restores only what it changed itself before dryRun was set. */
+    /**
+     * Returns the next step, or empty if no such setting is left. A dry run restores only the settings that its own
+     * maintenance changed before dryRun was set.
+     */
     public static Optional<Decision> decide(Situation s, boolean dryRun, boolean byEarlierVersion) {
         return s.recorded()
                 .filter(r -> r.thisActivation() && (!dryRun || r.admission().listed()))
