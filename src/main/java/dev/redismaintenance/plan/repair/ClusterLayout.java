@@ -14,16 +14,25 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** The shards and spares of a cluster at some point of a plan. Unlike a {@link ClusterView}, it is cheap enough for a search. */
+/**
+ * Models the shards and spares of a cluster at some point of a repair plan. Unlike a {@link ClusterView}, the model is
+ * cheap enough to copy many times in a search.
+ */
 final class ClusterLayout {
     private final List<ShardLayout> shards;
     private final List<Member> spares;
     private final FailureDomain domain;
 
-    /** A shard that survives the zones has to survive them also in a plan for the workers. */
+    /**
+     * Both workers and zones. A plan that repairs the placement for workers must not harm a shard that survives the
+     * loss of a zone.
+     */
     private final List<FailureDomain> allDomains;
 
-    /** The layouts of one search share these answers, by the IDs of a node and a shard's owner. */
+    /**
+     * Caches whether a node may be promoted in a shard. The key is the ID of the node and the ID of the shard's
+     * original primary. All layouts of one search share the cache.
+     */
     private final Map<List<NodeId>, Boolean> promotable;
 
     private ClusterLayout(
@@ -106,12 +115,15 @@ final class ClusterLayout {
                 .toList();
     }
 
-    /** Returns how many primaries too many the domains have now. */
+    /**
+     * Returns the number of excess primaries: the primaries beyond what each worker or zone may have without risk to
+     * the majority.
+     */
     int presentExcess() {
         return PrimarySpread.excess(primaries(), primary -> List.of(), domain);
     }
 
-    /** Returns how many primaries too many the domains would have after the best failovers. */
+    /** Returns the number of excess primaries that would remain after the best possible failovers. */
     int lastingExcess() {
         return PrimarySpread.excess(primaries(), successorsByPrimary(), domain);
     }

@@ -15,19 +15,25 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Decides the next step of a stored change of replicas. It reads the role of a moving node from that node itself, because the other nodes
- * learn it seconds later.
+ * Decides the next step while a repair moves one or two replicas to other shards. The planner reads the role of a
+ * moving node from that node itself, because the other nodes learn the role seconds later.
  *
- * <p>A disturbance, such as a drain, ends the change at once with a replica in each shard. The second node moves if the first node is in
- * sync. Otherwise the first node returns.
+ * <p>A disturbance, such as a drain, ends the change as soon as each shard has a replica. If the first node is in sync
+ * by then, the second node still moves. Otherwise the first node returns to its former shard.
  */
 record MovePlanner(RepairSituation s, RepairRecord.Change change) {
-    /** A command that was sent has had its effect by then, or its process has died before sending it. */
+    /**
+     * After this time, a recorded command has either taken effect, or the operator process died before it sent the
+     * command.
+     */
     private static final Duration COMMAND_TIME = Duration.ofSeconds(10);
 
     private static final Duration REPETITION = Duration.ofSeconds(2);
 
-    /** A copy that takes longer than this, and a second more for so many bytes, is failing again and again. */
+    /**
+     * The time that a full copy may take, plus one second for each {@link #SLOWEST_BYTES_PER_SECOND} of data. A slower
+     * copy is assumed to fail again and again.
+     */
     private static final Duration COPY_TIME = Duration.ofMinutes(2);
 
     private static final long SLOWEST_BYTES_PER_SECOND = 2_000_000;
@@ -64,7 +70,7 @@ record MovePlanner(RepairSituation s, RepairRecord.Change change) {
             return atHome(node);
         }
         if (!isDetached(node)) {
-            // an election, or the owner, has given the node another role
+            // an election or the cluster's owner has given the node another role
             return end();
         }
         return isCancelled()
@@ -77,7 +83,7 @@ record MovePlanner(RepairSituation s, RepairRecord.Change change) {
             boolean mayArrive = change.phase() == RepairRecord.Phase.FIRST_SENT && isWrittenWithin(COMMAND_TIME);
             return mayArrive ? waiting(node.name() + " has not changed its shard yet") : end();
         }
-        // after a pause, the checks of the beginning are outdated
+        // if the change was prepared too long ago, the safety checks that allowed it are outdated
         if (isCancelled() || !isWrittenWithin(COMMAND_TIME)) {
             return end();
         }
@@ -88,12 +94,15 @@ record MovePlanner(RepairSituation s, RepairRecord.Change change) {
         return attach(node, change.first().slot(), RepairRecord.Phase.FIRST_SENT);
     }
 
-    /** The first node replicates its new shard, and the shard of the second move lacks a replica. */
+    /**
+     * Decides the next step once the first node replicates its new shard. The shard that the second node is to join
+     * still lacks that replica.
+     */
     private RepairDecision afterFirst(Member node, RepairRecord.Move second) {
         int donor = change.first().slot();
         Optional<Member> leaving = s.view().member(second.node()).filter(other -> follows(other, donor));
-        // the first node may have been in sync for hours while no operator ran, so only a second node that refuses to
-        // move is late
+        // the time limit applies only after the second node was told to move, because the first node may have been in
+        // sync for hours while no operator ran
         boolean goesOn = change.phase() == RepairRecord.Phase.SECOND_SENT
                 ? !isLate()
                 : change.phase() != RepairRecord.Phase.CANCELLED;
@@ -115,7 +124,11 @@ record MovePlanner(RepairSituation s, RepairRecord.Change change) {
                 : waiting("The new shard of " + node.name() + " cannot do without it");
     }
 
-    /** Returns whether the shard keeps its primary and a replica in sync, on two workers or in two zones if it has two now. */
+    /**
+     * Returns whether the shard can do without the given replica. The shard must keep its primary and another replica
+     * in sync. If the given replica is on another worker or in another zone than the primary, the remaining replica
+     * must be too.
+     */
     private boolean canSpare(int slot, Member leaving) {
         return owner(slot)
                 .filter(primary -> isSound(primary)
@@ -147,12 +160,12 @@ record MovePlanner(RepairSituation s, RepairRecord.Change change) {
         if (phase == change.phase() && isWrittenWithin(REPETITION)) {
             return waiting(node.name() + " has not changed its shard yet");
         }
-        // a maintenance that cancels the change has not undone it
-        boolean yields = phase == RepairRecord.Phase.CANCELLED
+        // if a maintenance cancels the change, the attempt is dropped, so that it does not count as failed or undone
+        boolean cancelledByMaintenance = phase == RepairRecord.Phase.CANCELLED
                 && change.phase() != phase
                 && s.busy().isPresent();
-        RepairRecord record =
-                (yields ? s.record().withoutLastAttempt() : s.record()).with(Optional.of(change.at(phase, s.now())));
+        RepairRecord record = (cancelledByMaintenance ? s.record().withoutLastAttempt() : s.record())
+                .with(Optional.of(change.at(phase, s.now())));
         if (node.row(primary.get().id()).isEmpty()) {
             return meet(record, node, primary.get());
         }
@@ -163,7 +176,10 @@ record MovePlanner(RepairSituation s, RepairRecord.Change change) {
                 record, new Step.Replicate(node.id(), primary.get().id()), text);
     }
 
-    /** A reset was interrupted. The primary still has the node's address. */
+    /**
+     * Introduces the node to its new primary again. The node knows no other node if the operator was interrupted after
+     * resetting it, but the primary still has the node's address.
+     */
     private RepairDecision meet(RepairRecord record, Member node, Member primary) {
         return primary.row(node.id())
                 .<RepairDecision>map(row -> new RepairDecision.Act(
@@ -268,7 +284,7 @@ record MovePlanner(RepairSituation s, RepairRecord.Change change) {
         return new RepairDecision.Wait(RepairReason.Repairing, message);
     }
 
-    /** Returns the attachments that have not ended. */
+    /** Returns the attachments that are not complete yet, as sentences. */
     List<String> steps() {
         return attachments().stream()
                 .filter(one ->

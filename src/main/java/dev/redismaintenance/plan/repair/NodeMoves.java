@@ -10,19 +10,24 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** What a node needs when it changes its shard. */
+/** Tells which commands and settings a node needs when a repair moves it to another shard. */
 final class NodeMoves {
     private NodeMoves() {}
 
-    /** A replica becomes an empty primary before it joins another shard. Returns whether that takes a reset. */
+    /**
+     * Returns whether the node needs {@code CLUSTER RESET}. A replica has to become an empty primary before it joins
+     * another shard, and some servers can do that only by a reset.
+     */
     static boolean needsReset(Member node) {
         return node.role() == Role.REPLICA
                 && node.report().filter(NodeReport::letsGoAsMember).isEmpty();
     }
 
     /**
-     * Returns whether the node could leave its new shard by itself. After a reset it learns from gossip that its former primary has had a
-     * replica, and would return to that orphan after five seconds ({@code clusterHandleSlaveMigration}).
+     * Returns whether automatic replica migration has to be switched off on the node, because the node could otherwise
+     * abandon its new shard. After a reset, the node learns from gossip that its former primary has had a replica and
+     * now has none. The node would then return to that primary after five seconds
+     * ({@code clusterHandleSlaveMigration}).
      */
     static boolean needsPin(Member node) {
         return needsReset(node) && mayMigrate(node);
@@ -32,7 +37,10 @@ final class NodeMoves {
         return node.setting(Setting.ALLOW_REPLICA_MIGRATION).equals(Optional.of("yes"));
     }
 
-    /** Returns the nodes that have to be kept in their shards until the last command is sent. */
+    /**
+     * Returns the nodes on which automatic replica migration has to be off until the last command of the change is
+     * sent.
+     */
     static List<Member> toPin(PlacementChange.Copies copies) {
         Stream<Member> first =
                 Stream.of(copies.first().node()).filter(node -> copies.second().isPresent() && needsPin(node));
@@ -41,7 +49,7 @@ final class NodeMoves {
                 .toList();
     }
 
-    /** Returns the Redis user's missing commands for the move. */
+    /** Returns the commands that the move needs and that the operator's Redis user may not run. */
     static List<String> lacking(Situation cluster, Member node) {
         Set<String> needed = needsReset(node)
                 ? Set.of("cluster|replicate", "cluster|reset", "cluster|meet")

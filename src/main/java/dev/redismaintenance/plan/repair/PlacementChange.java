@@ -5,7 +5,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** One part of a {@link RepairPlan}. The members have their roles from before the whole plan. */
+/**
+ * One failover or one change of replicas in a {@link RepairPlan}. The {@link Member} values show the roles from before
+ * the whole plan.
+ */
 public sealed interface PlacementChange {
     /** Returns a sentence without a full stop for each command. */
     List<String> steps();
@@ -18,7 +21,7 @@ public sealed interface PlacementChange {
         }
     }
 
-    /** A spare, or the replica of another shard, copies the primary. */
+    /** A spare, or a replica of another shard, becomes a replica of the primary and copies its data. */
     record Attachment(Member node, Member primary) {
         String text() {
             return "Attach " + node.name() + " to the shard of " + primary.name();
@@ -26,11 +29,13 @@ public sealed interface PlacementChange {
     }
 
     /**
-     * One attachment, or two. The second node leaves the shard that the first node has joined, when the first node is in sync.
+     * A change of replicas, which consists of one or two attachments. The second node moves out of the shard that the
+     * first node has joined, once the first node is in sync.
      *
-     * @param withoutReplica the first node is the only replica of the shard that gets the second node
-     * @param migrating the nodes that the servers could move during the first copy, because another shard has never had a replica or has
-     *     lost it
+     * @param withoutReplica whether the first node is the only replica of the shard that the second node joins. That
+     *     shard then has no replica between the two attachments
+     * @param migrating the nodes that the servers could move by automatic replica migration during the first copy,
+     *     because another shard has no replica
      */
     record Copies(Attachment first, Optional<Attachment> second, boolean withoutReplica, List<Member> migrating)
             implements PlacementChange {

@@ -12,25 +12,33 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds few failovers and copies after which a cluster survives the loss of any one worker or zone. Replicas change their shards only if
- * failovers are not enough, which also works with local volumes.
+ * Finds a short list of failovers and replica moves after which a cluster survives the loss of any one worker or zone.
+ * Replicas change their shards only if failovers are not enough. No pod has to move, so the repair also works with
+ * local volumes.
  *
- * <p>The search is greedy. Each change lowers the number of endangered shards, or else the number of primaries that no failover can
- * spread. So a plan is finite, and a new plan after each step comes to rest.
+ * <p>The search is greedy. Each change lowers the number of shards that have all copies in one worker or zone, or else
+ * the number of primaries that no failover can spread. Every plan is therefore finite, and planning again after each
+ * step terminates too.
  */
 public final class PlacementRepair {
-    /** So many ways to help one shard are compared. Small clusters have fewer, and large clusters have many equal ones. */
+    /**
+     * The most options of each kind that are compared for one shard. Small clusters have fewer options, and large
+     * clusters have many equivalent options.
+     */
     private static final int COMPARED = 48;
 
     private static final Comparator<Rated> BY_GAIN =
             Comparator.comparing(Rated::risks).thenComparingInt(Rated::cost).thenComparingLong(Rated::largestGroup);
 
-    /** This order avoids that a shard is without a replica, but it can lead into a dead end. */
+    /** Prefers options that never leave a shard without a replica. A search with this order can reach a dead end. */
     private static final Comparator<Rated> BY_HARM = Comparator.comparing(
                     (Rated one) -> one.option().copies().withoutReplica())
             .thenComparing(BY_GAIN);
 
-    /** This order takes more copies, but it also finds a way if two shards must not help each other. */
+    /**
+     * Prefers options that spread the primaries. A search with this order needs more copies, but it also finds a plan
+     * if two shards must not swap replicas with each other.
+     */
     private static final Comparator<Rated> BY_MAJORITY =
             Comparator.comparingInt((Rated one) -> one.risks().excess()).thenComparing(BY_GAIN);
 
@@ -48,7 +56,10 @@ public final class PlacementRepair {
     }
 
     private record Rated(ReplicaSources.Option option, Risks risks) {
-        /** One swap helps two endangered shards of different domains. So the last of them should not all be in the same domain. */
+        /**
+         * Returns the largest number of endangered shards that remain in the same worker or zone. A lower number is
+         * better, because one swap repairs two endangered shards only if they are in different workers or zones.
+         */
         long largestGroup() {
             ClusterLayout after = option.after();
             return after.endangered().stream()
@@ -74,7 +85,8 @@ public final class PlacementRepair {
     }
 
     /**
-     * Returns the plan for the zones if it is complete, because that covers the workers too. Otherwise returns the plan for the workers.
+     * Returns the plan for the zones if it is complete, because a cluster that survives the loss of a zone also
+     * survives the loss of a worker. Otherwise returns the plan for the workers.
      *
      * @param mayCopy whether replicas may change their shards
      */
@@ -88,7 +100,10 @@ public final class PlacementRepair {
                 .orElseGet(() -> plan(view, FailureDomain.WORKER, mayCopy));
     }
 
-    /** A spare is used up only for a complete repair, because it also makes each maintenance safer. */
+    /**
+     * A plan uses up a spare only if the plan repairs the placement completely, because an unused spare makes each
+     * maintenance safer.
+     */
     static RepairPlan plan(ClusterView view, FailureDomain domain, boolean mayCopy) {
         ClusterLayout layout = ClusterLayout.of(view, domain, true);
         if (!mayCopy) {
@@ -103,7 +118,7 @@ public final class PlacementRepair {
 
     private static RepairPlan search(ClusterLayout start, Comparator<Rated> order) {
         List<PlacementChange> changes = new ArrayList<>();
-        // copies that spread the primaries are of no use unless the majority survives in the end
+        // a change that only helps to spread the primaries is kept only if the majority is safe in the end
         List<PlacementChange> useful = List.of();
         ClusterLayout reached = start;
         for (Optional<Rated> next = best(start, order);
@@ -133,8 +148,9 @@ public final class PlacementRepair {
     }
 
     /**
-     * While a shard has no replica, only that shard is helped. The servers could move a replica there from any shard that gets a further
-     * replica, also the only one in sync ({@code clusterHandleSlaveMigration}).
+     * Returns the options for each shard that needs a repair. While a shard has no replica, only such shards get
+     * options. If any other shard got an additional replica, the servers could move one of its replicas to the shard
+     * without a replica, possibly the only replica in sync ({@code clusterHandleSlaveMigration}).
      */
     private static Stream<Stream<ReplicaSources.Option>> optionsByShard(ClusterLayout layout, Risks risks) {
         List<ShardLayout> orphans = layout.shards().stream()

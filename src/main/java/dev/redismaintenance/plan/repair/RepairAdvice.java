@@ -16,15 +16,20 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Writes the next steps of a repair as commands for a person. They have the order and the waits of the operator's own steps. */
+/**
+ * Writes the next steps of a repair as commands for a person. The commands have the same order and the same waits as
+ * the operator's own steps.
+ */
 public record RepairAdvice(FailureDomain domain) {
-    /** The verdict names the rest when these are done. */
+    /**
+     * The most commands in one message. The next check of the cluster names the remaining commands once these are done.
+     */
     private static final int MOST_COMMANDS = 4;
 
-    /** Two elections at a time can spoil each other. */
+    /** Separates two failovers, because simultaneous elections can make each other fail. */
     private static final String PAUSE = "; sleep 5; ";
 
-    /** Returns sentences without the last full stop. */
+    /** Returns the advice as sentences without the last full stop. */
     public String of(ClusterView view, RepairPlan plan) {
         if (plan.changes().isEmpty()) {
             return unfitReplica(view).orElseGet(() -> otherwise(view));
@@ -72,8 +77,9 @@ public record RepairAdvice(FailureDomain domain) {
     }
 
     /**
-     * A replica becomes an empty primary first, so that it cannot be elected before its copy. A verdict can be old, so the script begins
-     * with a check of the primary.
+     * Returns the script that attaches a node to a shard. A replica becomes an empty primary first, so that it cannot
+     * be elected before it has copied its new shard. The advice can be old when a person runs it, so the script for a
+     * replica first checks that the target is still a primary.
      */
     private static String script(PlacementChange.Attachment attachment, boolean first) {
         Member node = attachment.node();
@@ -107,7 +113,10 @@ public record RepairAdvice(FailureDomain domain) {
                 .toList();
     }
 
-    /** Names a replica that is in the right place, but cannot take over. Moving a pod would not help then. */
+    /**
+     * Names a replica that is in another worker or zone than its primary, but cannot take over. Moving a pod would not
+     * help then.
+     */
     private Optional<String> unfitReplica(ClusterView view) {
         return atRisk(view).stream()
                 .flatMap(primary -> view.replicasOf(primary.id()).stream()
@@ -141,7 +150,10 @@ public record RepairAdvice(FailureDomain domain) {
                 + " to its worker, this moves it, and its shard lacks it meanwhile: " + move(replica.get());
     }
 
-    /** A verdict can be minutes old, and a deletion is never refused. So the command first asks whether the pod is still a replica. */
+    /**
+     * Returns the command that moves a replica to another worker. The command first checks that the pod is still a
+     * replica in sync, because the advice can be minutes old, and the webhook never refuses a deletion.
+     */
     private static String move(Member replica) {
         PodFacts pod = replica.pod().orElseThrow();
         String worker = ShellText.quote(pod.kubernetesNode().orElse(""));

@@ -22,7 +22,7 @@ public sealed interface RepairDecision {
         }
     }
 
-    /** Something has to change first, by itself or by a person. */
+    /** The repair waits until something changes by itself, or until a person acts. */
     record Wait(RepairReason reason, String message) implements RepairDecision {}
 
     /** Nothing is to be done until the cluster or its annotation changes. */

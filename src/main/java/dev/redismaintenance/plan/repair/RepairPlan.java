@@ -5,7 +5,8 @@ import java.util.List;
 /**
  * The changes that improve a placement, in their order.
  *
- * @param complete the cluster then survives the loss of any one domain for which the plan was made
+ * @param complete whether the cluster then survives the loss of any one worker, or of any one zone if the plan was made
+ *     for zones
  */
 public record RepairPlan(List<PlacementChange> changes, boolean complete) {
     public RepairPlan {

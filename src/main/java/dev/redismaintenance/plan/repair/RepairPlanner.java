@@ -21,9 +21,15 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Decides the next step of a repair. It plans anew from each observation, and only two moves that belong together are stored. */
+/**
+ * Decides the next step of the repair of a placement. The planner makes a new plan from each observation. Of that plan,
+ * only the change of replicas that is under way is stored, because its two moves belong together.
+ */
 public record RepairPlanner(RepairSituation s) {
-    /** The name of the repair where a maintenance has its own. No resource can have it. */
+    /**
+     * Identifies the repair in places that otherwise take the name of a NodeMaintenance. The spaces ensure that no
+     * resource has this name.
+     */
     public static final String NAME = "the repair of the placement";
 
     private static final int MOST_ATTEMPTS = 2;
@@ -43,7 +49,10 @@ public record RepairPlanner(RepairSituation s) {
         return plan.changes().isEmpty() ? withoutStep() : next(plan.changes().getFirst());
     }
 
-    /** Returns the steps that are left. If the annotation allows none, these are the steps that {@code repair} would allow. */
+    /**
+     * Returns the remaining steps. If the placement annotation allows no step, returns the steps that the value
+     * {@code repair} would allow.
+     */
     public List<String> steps() {
         Optional<MovePlanner> moves = s.record().change().map(change -> new MovePlanner(s, change));
         ClusterView after = moves.map(MovePlanner::viewAfter).orElse(s.view());
@@ -130,7 +139,10 @@ public record RepairPlanner(RepairSituation s) {
                 s.now());
     }
 
-    /** The checks may ask for a {@code CLUSTER MEET} first, which is no attempt. */
+    /**
+     * Returns the step for a failover. The failover may need a {@code CLUSTER MEET} first, which is not recorded as an
+     * attempt.
+     */
     private RepairDecision failOver(PlacementChange.Failover failover, RepairRecord.Attempt attempt) {
         Situation cluster = s.cluster();
         Decision checked = OutdatedNodeAddresses.before(cluster, failover.to())
@@ -151,7 +163,10 @@ public record RepairPlanner(RepairSituation s) {
         return held(paced);
     }
 
-    /** Both moves are checked before the first, so that no shard is left without its replica. */
+    /**
+     * Checks and records a change of replicas. Both moves are checked before the first move starts, because a refused
+     * second move would leave a shard without its replica.
+     */
     private RepairDecision begin(PlacementChange.Copies copies, RepairRecord.Attempt attempt) {
         Situation cluster = s.cluster();
         for (PlacementChange.Attachment one : copies.all()) {

@@ -9,12 +9,13 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Everything that the next step of a repair is decided from.
+ * Holds everything from which the next step of a repair is decided.
  *
- * @param cluster has no target node and no snapshot
- * @param manager the resource of another operator, which decides by the name of a pod which shard it has
- * @param busy the maintenance, request or update that concerns the cluster, as a clause
- * @param rested for how long the cluster has been as it is, apart from the repair's own steps
+ * @param cluster the situation of the cluster, without a target node and without a snapshot
+ * @param manager the resource of another operator that manages the cluster. That operator assigns each pod to a shard
+ *     by the pod's name, so replicas must not change their shards
+ * @param busy the maintenance, stop request or update that concerns the cluster now, as a clause for a message
+ * @param rested how long the cluster has been unchanged, apart from the repair's own steps
  */
 public record RepairSituation(
         Situation cluster,
@@ -29,7 +30,7 @@ public record RepairSituation(
         return cluster.view();
     }
 
-    /** Returns a copy with what a process remembers. */
+    /** Returns a copy with the facts that the operator process remembers from earlier observations. */
     public RepairSituation with(Situation remembered, Duration rest) {
         return new RepairSituation(remembered, mode, record, manager, busy, rest, now);
     }

@@ -11,14 +11,19 @@ import java.util.stream.Stream;
 /**
  * Lists the ways in which one shard can get a replica in a further worker or zone, without harm to another shard.
  *
- * <p>A spare or a surplus replica comes directly. Any other replica comes when a substitute is in sync in its shard. That substitute is a
- * spare, a surplus replica, or a replica of the shard that needs help.
+ * <p>A spare, or a replica that its own shard can do without (a surplus replica), joins the target shard directly. Any
+ * other replica joins only after a substitute is in sync in the replica's present shard. The substitute is a spare, a
+ * surplus replica, or a replica of the target shard.
  */
 record ReplicaSources(ClusterLayout layout, ShardLayout target) {
-    /** @param failover makes the wanted node a replica first */
+    /**
+     * One way to give the target shard a replica.
+     *
+     * @param failover the failover that has to come first if the wanted node is a primary
+     */
     record Option(Optional<PlacementChange.Failover> failover, PlacementChange.Copies copies, ClusterLayout after) {}
 
-    /** A node that can leave, with its shard unless it is a spare. */
+    /** A node that could move to another shard, with its present shard unless the node is a spare. */
     private record Source(Member node, Optional<ShardLayout> shard, Optional<PlacementChange.Failover> failover) {
         Optional<ShardLayout> rest() {
             return shard.map(own -> own.minus(node));
@@ -29,7 +34,10 @@ record ReplicaSources(ClusterLayout layout, ShardLayout target) {
         }
     }
 
-    /** The options come lazily, because a large cluster has thousands. */
+    /**
+     * Returns the options that need no substitute. The stream is lazy, because a large cluster has thousands of
+     * options.
+     */
     Stream<Option> direct() {
         return wanted().filter(this::isSurplus)
                 .map(source -> new Option(
@@ -77,7 +85,10 @@ record ReplicaSources(ClusterLayout layout, ShardLayout target) {
                 .isPresent();
     }
 
-    /** Returns the nodes outside the target's domains that may copy it. */
+    /**
+     * Returns the nodes that may become replicas of the target shard, and that run in a worker or zone where the shard
+     * has no copy yet.
+     */
     private Stream<Source> wanted() {
         Set<String> present = target.domains(layout.domain());
         List<ShardLayout> others = layout.shards().stream()
@@ -117,7 +128,10 @@ record ReplicaSources(ClusterLayout layout, ShardLayout target) {
                 .isEmpty();
     }
 
-    /** A shard with {@code min-replicas-to-write} would accept no writes without its replica. */
+    /**
+     * Returns whether the node is a replica that the endangered target shard can give up for a swap. A shard with
+     * {@code min-replicas-to-write} cannot give up a replica that it needs to accept writes.
+     */
     private boolean isOfEndangeredTarget(Source source) {
         return !target.survives(layout.domain())
                 && source.rest()

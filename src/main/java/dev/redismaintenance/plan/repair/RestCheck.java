@@ -12,17 +12,26 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Says whether a cluster is at rest. A repair is never urgent, so everything else goes first. */
+/**
+ * Tells whether a cluster is quiet enough (at rest) for the next step of a repair. A repair is never urgent, so every
+ * other operation goes first.
+ */
 public final class RestCheck {
     private static final Duration SHORTEST = Duration.ofSeconds(20);
     private static final Duration LONGEST = Duration.ofSeconds(60);
 
-    /** The owner may be about to give slots to an empty node, or to drain a cordoned worker. */
+    /**
+     * The longer wait that gives the cluster's owner time to act. The owner may be about to give slots to an empty
+     * node, or to drain a cordoned worker.
+     */
     private static final Duration FOR_OWNER = Duration.ofMinutes(5);
 
     private RestCheck() {}
 
-    /** Returns what keeps the cluster from rest, as a clause. The repair's own steps cause none of these. */
+    /**
+     * Returns the outside event that disturbs the cluster, as a clause. The repair's own steps never cause such a
+     * disturbance.
+     */
     public static Optional<String> disturbance(RepairSituation s) {
         ClusterView view = s.view();
         if (s.busy().isPresent() || view.blind()) {
@@ -32,14 +41,17 @@ public final class RestCheck {
             return Optional.of("slots are moving");
         }
         return nodes(view)
-                .filter(node -> isSick(view, node))
+                .filter(node -> isDownOrUnready(view, node))
                 .map(Member::name)
                 .min(Comparator.naturalOrder())
                 .map(name -> name + " is down or not ready");
     }
 
-    /** A replica that loads a copy can fail its probe, and Redis then answers nothing. So only the other nodes tell that it is down. */
-    private static boolean isSick(ClusterView view, Member node) {
+    /**
+     * Returns whether the node is down. A replica counts as down only if the other nodes say so. While a replica loads
+     * a full copy, it can fail its readiness probe, and Redis does not answer the operator.
+     */
+    private static boolean isDownOrUnready(ClusterView view, Member node) {
         boolean works = node.voter()
                 ? node.goodVoter() && node.pod().filter(PodFacts::ready).isPresent()
                 : !view.down(node);
@@ -47,7 +59,10 @@ public final class RestCheck {
                 || node.pod().filter(pod -> pod.running() && !pod.terminating()).isEmpty();
     }
 
-    /** Returns what has to pass before the next step, as a clause. A step of the repair causes these too. */
+    /**
+     * Returns the temporary state that has to end before the next step, as a clause. The repair's own steps cause such
+     * states too.
+     */
     static Optional<String> unsettled(ClusterView view) {
         return nodes(view)
                 .filter(node -> !node.isolated() && !(node.available() && node.inSync()))
@@ -57,14 +72,18 @@ public final class RestCheck {
                 .or(() -> Optional.of("the nodes do not agree yet").filter(text -> !view.agreed()));
     }
 
-    /** The ID of a node that has lost its files stays in the cluster until somebody forgets it. */
+    /**
+     * Leaves out failed nodes that have neither a pod nor slots. The old ID of a node that has lost its files stays in
+     * the cluster until somebody runs {@code CLUSTER FORGET}.
+     */
     private static Stream<Member> nodes(ClusterView view) {
         return view.all().stream().filter(node -> node.voter() || node.pod().isPresent() || !view.down(node));
     }
 
     /**
-     * Returns how long the cluster has to rest before the change. A failure takes up to two node timeouts to show. Redis lets a node stand
-     * for election only once in four node timeouts, and another process may have had it elected.
+     * Returns how long the cluster has to rest before the change. A failure takes up to two node timeouts to show.
+     * Redis lets a node stand for election only once in four node timeouts, and an earlier operator process may just
+     * have promoted that node.
      */
     static Duration before(PlacementChange change, ClusterView view) {
         Duration timeout = view.reports()
@@ -81,7 +100,7 @@ public final class RestCheck {
                 List.of(usual, ofChange, view.pods().anyMatch(PodFacts::nodeClosed) ? FOR_OWNER : usual));
     }
 
-    /** Returns a text that changes with each role, epoch, restart and worker. */
+    /** Returns a text that changes whenever a node changes its role, its epoch or its worker, or restarts. */
     public static String fingerprint(ClusterView view) {
         return nodes(view)
                 .map(node ->

@@ -13,8 +13,9 @@ import java.util.stream.Stream;
 /**
  * The nodes of one shard at some point of a plan.
  *
- * @param owner the primary before the plan. It names the shard, and other nodes are compared with it
- * @param replicas only those that work and may be promoted
+ * @param owner the shard's primary before the plan. It identifies the shard, and candidates for the shard are compared
+ *     with it
+ * @param replicas only the replicas that work and may be promoted
  */
 record ShardLayout(Member owner, Member primary, List<Member> replicas) {
     static ShardLayout of(ClusterView view, Member primary) {

@@ -12,7 +12,8 @@ public final class BrokenLink {
     private BrokenLink() {}
 
     /**
-     * Returns the wait for a replica, with what to check if its link is down. A link that only a person can repair stalls at once.
+     * Returns the wait for a replica, with advice if its replication link is down. If only a person can repair the
+     * link, the result is a refusal, so that the maintenance stalls at once.
      *
      * @param waitsFor the beginning of the message
      */
@@ -22,7 +23,10 @@ public final class BrokenLink {
                 .orElseGet(() -> Decisions.wait(Reason.WaitingForReplica, waitsFor + advice(replica, primary)));
     }
 
-    /** Returns whether the replica has never been able to log in at a primary of its cluster. */
+    /**
+     * Returns whether the replica has no {@code masterauth} although its primary needs a password. A replica whose own
+     * password differs from the primary's is a separate case.
+     */
     public static boolean lacksPassword(Member replica, Member primary) {
         return PrimaryLogin.lacksPassword(replica, primary) && !PrimaryLogin.passwordsDiffer(replica, primary);
     }
@@ -47,7 +51,7 @@ public final class BrokenLink {
                         .isPresent();
     }
 
-    /** Returns the cause and the next step, if the link is down and cannot come up by itself. */
+    /** Returns the cause and its fix, if the link is down and cannot come up by itself. */
     public static Optional<String> repair(ClusterView view, Member replica, Member primary) {
         if (!isDown(replica, primary) || ShardCopies.isCopying(primary, replica)) {
             return Optional.empty();
@@ -60,7 +64,7 @@ public final class BrokenLink {
                 : cause(replica, primary).filter(why -> certain);
     }
 
-    /** Returns the cause that the two servers show, with the next step, as sentences without the last full stop. */
+    /** Returns the cause that the two servers show, with its fix, as sentences without the last full stop. */
     public static Optional<String> cause(Member replica, Member primary) {
         return PrimaryLogin.doubt(replica, primary)
                 .map(why -> replica.name() + " " + why)
@@ -83,7 +87,10 @@ public final class BrokenLink {
         return isDown(replica, primary) && PrimaryLogin.passwordsDiffer(replica, primary);
     }
 
-    /** Valkey writes an older format only in a diskless copy, and aborts it at a hash field that expires (valkey#2735, valkey#3032). */
+    /**
+     * Returns the cause if the replica's version may be too old for its primary. Valkey writes an older format only in
+     * a diskless copy, and aborts that copy at a hash field with an expiry (valkey#2735, valkey#3032).
+     */
     public static Optional<String> olderVersion(Member replica, Member primary) {
         if (TakeoverChecks.alwaysReplicates(replica, primary)) {
             return Optional.empty();

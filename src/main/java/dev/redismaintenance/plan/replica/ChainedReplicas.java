@@ -16,9 +16,9 @@ import java.util.Set;
 /**
  * Reattaches replicas of the node's shard that replicate from another replica instead of the primary.
  *
- * <p>A Redis replica keeps following the old primary if it learns of a failover from that node first (clusterProcessPacket; measured on
- * 8.0.6 and 8.8.0). It would lose its replication stream when the worker is serviced, and would get no votes if the new primary failed.
- * Valkey corrects this by itself.
+ * <p>A Redis replica keeps following the old primary if it learns of a failover from the old primary first
+ * (clusterProcessPacket; measured on 8.0.6 and 8.8.0). That replica would lose its replication stream when the old
+ * primary's worker is serviced, and would get no votes if the new primary failed. Valkey corrects this by itself.
  */
 public final class ChainedReplicas {
     private ChainedReplicas() {}
@@ -44,7 +44,9 @@ public final class ChainedReplicas {
         return Decisions.replicate(s, replica.id(), primary.id(), away, Set.of(replica.id()), reason, message);
     }
 
-    /** Ignores failed replicas, and unreachable ones on the node's worker: neither counts as a copy of the shard. */
+    /**
+     * Ignores failed replicas, and unreachable replicas on the node's worker: neither counts as a copy of the shard.
+     */
     private static boolean isChained(Situation s, Member m) {
         boolean onReplica = m.role() == Role.REPLICA
                 && m.primary()

@@ -21,13 +21,15 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Returns the replicas that have followed the node's slots into another shard.
+ * Moves replicas back that have followed the node's migrated slots into another shard.
  *
- * <p>With {@code cluster-allow-replica-migration}, a replica follows the node that receives its primary's last slot. This affects
- * unreachable replicas, which were not pinned. Such a replica returns when its present shard has its own replicas again, also during a
- * maintenance of its own, which knows nothing of the move.
+ * <p>With {@code cluster-allow-replica-migration}, a replica follows the node that receives its primary's last slot.
+ * The operator switches that setting off beforehand, but cannot do so on an unreachable replica. Such a replica is
+ * moved back once its present shard has its own replicas again. That also happens while the replica is in a maintenance
+ * of its own, because that maintenance knows nothing of the move.
  *
- * <p>Any other moved replica stays. No server tells whether a person has moved it, or it has migrated to a primary without a replica.
+ * <p>Any other replica that has changed its shard stays there. No server tells whether a person has moved that replica,
+ * or whether it has migrated to a primary without a replica.
  */
 public final class MigratedReplicas {
     private final Situation s;
@@ -53,7 +55,10 @@ public final class MigratedReplicas {
                 .findFirst();
     }
 
-    /** The maintenance of a failed primary remembers its shard. */
+    /**
+     * Returns whether a node that was down had been the primary of this shard. The snapshot knows that if the failed
+     * primary had a maintenance of its own.
+     */
     private boolean wasPrimaryBefore(Position was) {
         return placement.wasDown(was.id())
                 && Optional.ofNullable(placement.afterwards().get(was.id()))
@@ -61,7 +66,11 @@ public final class MigratedReplicas {
                         .isPresent();
     }
 
-    /** The others remember a failed primary without its shard. It counts for the node's shard if that had no other copy. */
+    /**
+     * Returns whether a failed primary may have belonged to this shard. The other nodes do not remember the shard of a
+     * failed and replaced primary. The failed primary is assumed to belong to this shard if the snapshot has no other
+     * copy of the shard.
+     */
     private boolean mayBeFormerPrimary(Position was) {
         return was.role() == Role.PRIMARY
                 && placement.wasDown(was.id())
@@ -119,7 +128,10 @@ public final class MigratedReplicas {
                 : new SettingsBack(s, recorded).unpin(was.id()).or(() -> Optional.of(back));
     }
 
-    /** The follower gave this shard a second replica, so the servers could move the shard's own replica to a primary without one. */
+    /**
+     * Moves a displaced replica back to this shard. The replica that followed the slots gave the shard a second
+     * replica. The servers could then move the shard's own replica to a primary without a replica.
+     */
     private Optional<Decision> returnDisplaced(Member primary, SlotRanges itsShard) {
         return s.view().all().stream()
                 .filter(m -> m.reachable()

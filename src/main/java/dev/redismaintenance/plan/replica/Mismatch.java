@@ -5,9 +5,10 @@ import java.util.Optional;
 /**
  * One difference between a primary and a node that is to take over from it.
  *
- * @param subject what differs, such as a user or a setting; equal for the same difference on several nodes
+ * @param subject what differs, such as a user or a setting; the text is equal for the same difference on several nodes
  * @param difference a clause that follows the name of the node that takes over
- * @param breakage the rest of that clause if the application would surely break: why, and the next step
+ * @param breakage present if the difference would certainly break the application. The text continues that clause with
+ *     the reason and the fix
  */
 record Mismatch(String subject, String difference, Optional<String> breakage) {
     static Mismatch of(String subject, String difference) {

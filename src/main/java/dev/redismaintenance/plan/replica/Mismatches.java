@@ -12,9 +12,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Compares what does not replicate before a node takes over a shard or slots: users, modules and {@linkplain SettingMismatches settings}.
- * A difference is an obstacle only if the application would surely break. Any other makes the node a worse choice, and is {@linkplain
- * TakeoverNotes reported}.
+ * Compares the users, modules and {@linkplain SettingMismatches settings} of two nodes before one node takes over a
+ * shard or slots from the other. Replication carries none of these over. A difference prevents the takeover only if it
+ * would certainly break the application. Any other difference makes the node a worse choice, and is
+ * {@linkplain TakeoverNotes reported}.
  */
 public final class Mismatches {
     private static final int MOST_NAMES = 5;
@@ -22,19 +23,21 @@ public final class Mismatches {
 
     private Mismatches() {}
 
-    /** Returns whether the taker lacks something that the source has, as far as both answer. */
+    /** Returns whether the taker lacks something that the source has, or false if either node does not answer. */
     public static boolean exist(Member source, Member taker) {
         return of(source, taker).findAny().isPresent();
     }
 
-    /** Returns why the taker must not take over, with the next step, as a clause that follows its name. */
+    /** Returns why the taker must not take over, with the fix, as a clause that follows its name. */
     public static Optional<String> obstacle(Member source, Member taker) {
         return join(of(source, taker).filter(Mismatch::breaks));
     }
 
     /**
-     * Returns why a node must not take its slots back from a primary that has slots of its own too. The clients of that primary may be
-     * there for its own slots. If a third primary differs in the same way, they cannot be clients of the whole cluster.
+     * Returns why a node must not take its slots back from a primary (the giver) that also has slots of its own. The
+     * giver's clients may use only the giver's own slots, and would then not be affected. A difference is therefore
+     * ignored if a third primary differs from the giver in the same way, because these clients then cannot be using the
+     * whole cluster.
      */
     public static Optional<String> obstacleBesideOwnSlots(ClusterView view, Member giver, Member node) {
         Predicate<Mismatch> onlyThere = mismatch -> view.voters()

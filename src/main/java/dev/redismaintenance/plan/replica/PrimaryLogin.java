@@ -10,13 +10,14 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Judges whether a node can log in at a primary in order to replicate it. A primary never uses its {@code masterauth}, so a missing or
- * outdated one shows only after a failover. A wrong one cannot be foreseen, because the operator knows only whether it is set.
+ * Judges whether a node can log in at a primary in order to replicate it. A primary never uses its own
+ * {@code masterauth}, so a missing or outdated value shows only after a failover. The operator cannot foresee a wrong
+ * value, because it knows only whether the setting is set.
  */
 final class PrimaryLogin {
     private PrimaryLogin() {}
 
-    /** Returns why the login will probably fail, with the next step, as a clause that follows the name of the node. */
+    /** Returns why the login will probably fail, with the fix, as a clause that follows the name of the node. */
     static Optional<String> doubt(Member node, Member primary) {
         if (!node.reachable() || !primary.reachable()) {
             return Optional.empty();
@@ -41,7 +42,10 @@ final class PrimaryLogin {
                         + "user: create that user, or correct the setting");
     }
 
-    /** Returns whether the replica logs in as the default user, which has another password on its primary than on itself. */
+    /**
+     * Returns whether the replica logs in as the default user, and that user has different passwords on the replica and
+     * on the primary.
+     */
     static boolean passwordsDiffer(Member replica, Member primary) {
         int own = replica.credentials().password();
         int other = primary.credentials().password();
@@ -50,12 +54,18 @@ final class PrimaryLogin {
         return byDefault && own != 0 && other != 0 && own != other;
     }
 
-    /** Returns whether the node would log in without a password, although the operator needs one for the primary's default user. */
+    /**
+     * Returns whether the node would log in without a password, although the operator needs a password for the
+     * primary's default user.
+     */
     static boolean lacksPassword(Member node, Member primary) {
         return node.reachable() && !hasAuth(node) && primary.credentials().password() > 0;
     }
 
-    /** Names all servers without the setting, because a primary needs it after its handover. No text contains the password. */
+    /**
+     * Returns the advice to set {@code masterauth}. The command covers all servers that lack the setting, because a
+     * primary needs it too after its handover. The text never contains the password.
+     */
     static String setPassword(Collection<Member> nodes, Member replica, Member primary) {
         String setting = prefix(replica) + "auth";
         List<Member> servers = nodes.stream()
@@ -79,7 +89,10 @@ final class PrimaryLogin {
         return m.profile().filter(Profile::hasPrimaryAuth).isPresent();
     }
 
-    /** Valkey 8 has renamed the settings, and still accepts the old names. */
+    /**
+     * Returns the prefix of the names {@code masterauth} and {@code masteruser} on this server. Valkey 8 has renamed
+     * these settings, and still accepts the old names.
+     */
     static String prefix(Member m) {
         boolean renamed = m.report()
                 .filter(r -> r.flavour().equals("valkey") && !r.version().startsWith("7."))

@@ -20,16 +20,20 @@ import java.util.stream.Stream;
 /**
  * Finds failovers after which no worker or zone has so many primaries that its loss would end the majority.
  *
- * <p>This is a bipartite matching of shards and workers, solved with shortest augmenting paths: an overloaded worker passes a shard to
- * another one, which passes one on if it is full. So a solution is found whenever one exists. The end of a path is taken first, so no step
- * overloads a worker. Each step lowers the excess or shortens the shortest path, so asking again after every step comes to rest.
+ * <p>This is a bipartite matching of shards and workers, solved with shortest augmenting paths: an overloaded worker
+ * passes a shard to a second worker. If the second worker is full, it passes one of its own shards to a third worker,
+ * and so on. The search finds a solution whenever a solution exists. The failovers of a path are carried out from its
+ * end, so that no step overloads a worker. Each step lowers the number of excess primaries or shortens the shortest
+ * path, so planning again after every step terminates.
  */
 public final class PrimarySpread {
     private final int most;
     private final FailureDomain domain;
     private final Function<Member, List<Member>> eligible;
     private final Map<NodeId, List<Member>> candidates = new HashMap<>();
-    /** By worker, the shards whose primary is planned there, each named by its present primary. */
+    /**
+     * For each worker or zone, the shards whose primary is planned there. A shard is identified by its present primary.
+     */
     private final Map<String, List<Member>> shards = new TreeMap<>();
 
     /** @param from the present primary of the shard */
@@ -48,7 +52,7 @@ public final class PrimarySpread {
     /**
      * Returns the next failover, or empty if none is needed or if no choice of roles is enough.
      *
-     * @param eligible returns the replicas that may take over from a primary, the preferred one first
+     * @param eligible returns the replicas that may take over from a primary, the preferred replica first
      */
     public static Optional<Failover> next(List<Member> voters, Function<Member, List<Member>> eligible) {
         return next(voters, eligible, FailureDomain.WORKER);
@@ -59,7 +63,10 @@ public final class PrimarySpread {
         return new PrimarySpread(voters, eligible, domain).solve();
     }
 
-    /** Returns how many primaries too many the workers or zones would still have after the best failovers. */
+    /**
+     * Returns the number of excess primaries that the workers or zones would still have after the best possible
+     * failovers.
+     */
     public static int excess(List<Member> voters, Function<Member, List<Member>> eligible, FailureDomain domain) {
         PrimarySpread spread = new PrimarySpread(voters, eligible, domain);
         spread.solve();
@@ -86,7 +93,10 @@ public final class PrimarySpread {
         return plan.stream().findFirst();
     }
 
-    /** Returns the edges from a worker with room back to an overloaded one, or none if there is no such path. */
+    /**
+     * Returns the edges from a worker with room back to an overloaded worker, or an empty list if there is no such
+     * path.
+     */
     private List<Edge> shortestPath() {
         Deque<String> open = new ArrayDeque<>(overloaded());
         Set<String> seen = new HashSet<>(open);

@@ -7,13 +7,16 @@ import dev.redismaintenance.gate.Backlog;
 import dev.redismaintenance.gate.Room;
 import java.util.Optional;
 
-/** Says which node may take which role for a better placement. Nothing forces such a step, so it is stricter than a maintenance. */
+/**
+ * Checks which node may take which role in the repair of a placement. Nothing forces a repair, so these checks are
+ * stricter than the checks of a maintenance.
+ */
 public final class RepairChecks {
     private RepairChecks() {}
 
     /**
-     * Returns why the node must not become the primary of the owner's shard, as a clause that follows its name. The users and modules in
-     * use are not read for a repair, so any difference counts.
+     * Returns why the node must not become the primary of the owner's shard, as a clause that follows its name. Every
+     * difference in users or modules counts, because a repair does not read which of them are in use.
      */
     public static Optional<String> againstPromotion(Member node, Member owner) {
         return againstServing(node, owner)
@@ -28,7 +31,7 @@ public final class RepairChecks {
                         .filter(text -> !TakeoverChecks.alwaysReplicates(owner, node)));
     }
 
-    /** Returns the rank that the owner has given the node in an election. A lower rank wins. */
+    /** Returns the node's configured priority in an election. A lower number wins. */
     public static long priority(Member node) {
         return node.setting(Setting.REPLICA_PRIORITY).map(Long::parseLong).orElse(0L);
     }
@@ -53,7 +56,10 @@ public final class RepairChecks {
                         && SpareLibraries.atRisk(node, primary).isEmpty());
     }
 
-    /** Without a validity factor, a server lets a replica stand that has never been in sync ({@code clusterHandleSlaveFailover}). */
+    /**
+     * Returns whether the node could be elected before it has copied any key. With a validity factor of 0, even a
+     * replica that has never been in sync stands for election ({@code clusterHandleSlaveFailover}).
+     */
     private static boolean isElectedWithoutKeys(Member node) {
         return node.setting(Setting.VALIDITY_FACTOR).equals(Optional.of("0"));
     }

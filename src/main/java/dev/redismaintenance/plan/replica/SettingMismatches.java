@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 
 /** Compares the settings that clients would notice after a takeover. A setting that one of the servers does not know is not compared. */
 final class SettingMismatches {
-    /** The classes of events that {@code A} stands for ({@code keyspaceEventsFlagsToString}). */
+    /** The classes of keyspace events that the flag {@code A} stands for ({@code keyspaceEventsFlagsToString}). */
     private static final String ALL_EVENTS = "g$lshzxetd";
 
     private static final List<String> FSYNC_FROM_WEAK_TO_STRONG = List.of("no", "everysec", "always");
@@ -39,7 +39,7 @@ final class SettingMismatches {
         return Stream.of(single, limits, others).flatMap(some -> some).flatMap(Optional::stream);
     }
 
-    /** The text has no number of connections, which would change the status at each observation. */
+    /** The message omits the number of connections, because that number would change the status at each observation. */
     private Optional<Mismatch> maxClients() {
         boolean tooFew = isBelow(Setting.MAX_CLIENTS, from.profile().connections());
         return differs(Setting.MAX_CLIENTS, SettingMismatches::isLower)
@@ -76,7 +76,10 @@ final class SettingMismatches {
         return server.setting(Setting.APPEND_ONLY).filter("yes"::equals).isPresent();
     }
 
-    /** The limit for replicas does not concern clients, and the servers name that class differently. */
+    /**
+     * Compares the output buffer limits without the class for replicas. That class does not concern clients, and some
+     * servers call it "slave" and others "replica".
+     */
     private Optional<Mismatch> outputBuffers() {
         String ofReplicas = "(slave|replica)( \\d+){3} ?";
         return differs(
@@ -84,7 +87,12 @@ final class SettingMismatches {
                 (theirs, own) -> !theirs.replaceAll(ofReplicas, "").equals(own.replaceAll(ofReplicas, "")));
     }
 
-    /** @param matters is given the different values of the source and of the taker */
+    /**
+     * Returns a mismatch if the setting differs between the two servers in a way that matters.
+     *
+     * @param matters receives the value of the source and the different value of the taker, and tells whether the
+     *     difference matters
+     */
     private Optional<Mismatch> differs(String name, BiPredicate<String, String> matters) {
         return from.setting(name)
                 .flatMap(theirs -> to.setting(name)
@@ -106,7 +114,10 @@ final class SettingMismatches {
         return value.matches("[1-9]\\d{0,17}") ? Long.parseLong(value) : Long.MAX_VALUE;
     }
 
-    /** A server publishes nothing without {@code K} or {@code E}, whichever classes are on. */
+    /**
+     * Returns whether the taker would not publish some keyspace events that the source publishes. A server publishes
+     * nothing without the flag {@code K} or {@code E}, whichever classes of events are on.
+     */
     private static boolean lacksEvents(String theirs, String own) {
         String published = own.replace("A", ALL_EVENTS);
         return (theirs.contains("K") || theirs.contains("E"))

@@ -11,7 +11,10 @@ import java.util.List;
 public final class ShardCopies {
     private ShardCopies() {}
 
-    /** Returns whether the node is a replica on the worker of its primary, whose shard has no working copy on another worker. */
+    /**
+     * Returns whether the node is a replica on the same worker as its primary, and the shard has no working copy on
+     * another worker.
+     */
     public static boolean isOnlyBesidePrimary(ClusterView view, Member node) {
         return !node.voter()
                 && view.primaryOf(node.id())
@@ -20,7 +23,10 @@ public final class ShardCopies {
                         .isPresent();
     }
 
-    /** Returns its replicas, and the silent nodes whose shard the others no longer know. */
+    /**
+     * Returns the primary's replicas, and the unreachable nodes whose shard is unknown, because these nodes may be
+     * copies too.
+     */
     public static List<Member> of(ClusterView view, Member primary) {
         return view.all().stream()
                 .filter(m -> m.replicaOf(primary.id()) || (!m.reachable() && hasNoShard(view, m)))
@@ -28,8 +34,9 @@ public final class ShardCopies {
     }
 
     /**
-     * A primary that has failed over is remembered without slots. A replica is remembered with the primary that it had when it went down,
-     * also if that has lost its ID or its slots since.
+     * Returns whether the cluster no longer knows the node's shard. The other nodes remember a failed and replaced
+     * primary without its slots. They remember a failed replica with the primary that it had when it went down, even if
+     * that primary has lost its ID or its slots since.
      */
     public static boolean hasNoShard(ClusterView view, Member node) {
         return view.primaryOf(node.id()).filter(Member::voter).isEmpty();
@@ -40,14 +47,20 @@ public final class ShardCopies {
         return view.replicasOf(primary.id()).stream().anyMatch(m -> m.available() && !m.onMachineOf(primary));
     }
 
-    /** Returns whether the primary is making a full copy for the replica, or will after its running save ({@code wait_bgsave}). */
+    /**
+     * Returns whether the primary is making a full copy for the replica, or will make the copy after its running save
+     * ({@code wait_bgsave}).
+     */
     public static boolean isCopying(Member primary, Member replica) {
         return primary.report().stream()
                 .flatMap(report -> report.replication().replicas().stream())
                 .anyMatch(link -> !link.online() && leadsTo(link, replica));
     }
 
-    /** Returns whether one of these spares replicates the primary, or loads its first copy. A loan stays recorded after its end. */
+    /**
+     * Returns whether one of these spares replicates the primary, or loads its first copy. The list of loans alone does
+     * not tell that, because a loan stays recorded after it has ended.
+     */
     public static boolean hasBorrowed(ClusterView view, Member primary, List<Loan> loans) {
         return loans.stream()
                 .flatMap(loan -> view.member(loan.spare()).stream())

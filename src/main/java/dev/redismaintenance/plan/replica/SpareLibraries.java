@@ -10,9 +10,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Protects the function libraries of an empty primary that is to be lent. The full copy replaces them with those of the shard, and leaving
- * the shard deletes those ({@code emptyData}). So it is lent only if each of its libraries can be copied back from the shard. A replica has
- * no libraries of its own.
+ * Protects the function libraries of an empty primary that the operator wants to borrow as a spare. The full copy
+ * replaces the spare's libraries with the shard's libraries, and detaching the spare later deletes all libraries
+ * ({@code emptyData}). The operator therefore borrows the spare only if each of its libraries can be copied back from
+ * the shard. A spare that is a replica has no libraries of its own.
  */
 final class SpareLibraries {
     private SpareLibraries() {}
@@ -23,7 +24,7 @@ final class SpareLibraries {
                 : List.of();
     }
 
-    /** Returns why the spare would lose a library, with the next step, as a clause that follows its name. */
+    /** Returns why the spare would lose a library, with the fix, as a clause that follows its name. */
     static Optional<String> atRisk(Member spare, Member primary) {
         Profile own = spare.profile().orElseThrow();
         if (spare.role() != Role.PRIMARY || !own.hasLibraries()) {
@@ -44,7 +45,8 @@ final class SpareLibraries {
                     + Mismatches.some(unique) + "), and would lose them as a replica: load them on " + primary.name()
                     + ", or delete them");
         }
-        // FUNCTION LOAD is a write, and an empty primary has no replicas
+        // min-replicas-to-write would refuse FUNCTION LOAD, because that is a write and an empty primary has no
+        // replicas
         return spare.setting(Setting.MIN_REPLICAS_TO_WRITE)
                 .filter(demanded -> !demanded.equals("0"))
                 .map(demanded ->

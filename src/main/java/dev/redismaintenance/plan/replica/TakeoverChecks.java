@@ -51,7 +51,7 @@ public final class TakeoverChecks {
                 || format(replica).canReplicate(format(primary));
     }
 
-    /** Returns whether it can do so whatever the data and the settings are. */
+    /** Returns whether the replica can load a full copy of the primary whatever the data and the settings are. */
     public static boolean alwaysReplicates(Member replica, Member primary) {
         return replica.report().isEmpty()
                 || primary.report().isEmpty()
@@ -69,7 +69,8 @@ public final class TakeoverChecks {
     /**
      * Returns why the taker cannot receive the giver's slots, or empty.
      *
-     * @param allowOneWay accepts a taker from which the giver, in its present version, could not take the slots back
+     * @param allowOneWay whether to accept a taker from which the giver, in its present version, could not take the
+     *     slots back
      */
     public static Optional<String> cannotTake(Member taker, Member giver, boolean allowOneWay) {
         if (!readsSlotsOf(taker, giver)) {

@@ -14,8 +14,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Describes the {@link Mismatches} between a primary and the nodes that take over from it. The sentences do not depend on what clients do,
- * so the status stays the same while they come and go.
+ * Describes the {@link Mismatches} between a primary and the nodes that take over from it. The sentences do not depend
+ * on what clients do, so the status stays the same while clients connect and disconnect.
  */
 public final class TakeoverNotes {
     private static final int MOST_NOTES = 8;
@@ -25,12 +25,18 @@ public final class TakeoverNotes {
 
     private TakeoverNotes() {}
 
-    /** Returns the notes about the nodes that have the target's slots now. */
+    /**
+     * Returns the notes for the start of a maintenance: how the nodes that now own the target's slots differ from the
+     * target.
+     */
     public static List<Note> entering(Situation s) {
         return bounded(s.target().stream().flatMap(node -> successors(s, node).flatMap(taker -> between(node, taker))));
     }
 
-    /** Returns the notes about the target, as long as it has still to take its slots back. */
+    /**
+     * Returns the notes for the return to service: how the target differs from the nodes from which it still has to
+     * take its slots back.
+     */
     public static List<Note> leaving(Situation s) {
         return bounded(s.target().stream().flatMap(node -> successors(s, node).flatMap(giver -> between(giver, node))));
     }
@@ -86,7 +92,10 @@ public final class TakeoverNotes {
         return usersKnown ? differences : Stream.concat(differences, Stream.of(unknown));
     }
 
-    /** After a failover the source replicates the taker. The giver of slots does not. */
+    /**
+     * Warns if the source may be unable to log in at the taker. That matters only for a failover, after which the
+     * source replicates the taker. After a slot migration, the source does not replicate the taker.
+     */
     private static Optional<String> login(Member source, Member taker) {
         boolean failover = source.replicaOf(taker.id()) || taker.replicaOf(source.id());
         return PrimaryLogin.doubt(source, taker).filter(why -> failover).map(why -> source.name() + " " + why);
