@@ -3,17 +3,20 @@ package dev.redismaintenance.plan;
 import java.util.Optional;
 
 /**
- * The place of one request in the record of its pod.
+ * Describes how one NodeMaintenance (the request) uses the snapshot of its pod. Several requests can share that
+ * snapshot.
  *
- * @param worker the worker that counts as down for the request
- * @param listed the record has the request. A dry run may only watch, and a request with {@code mode: Off} may only help to restore
- * @param visits the pod has its home on another worker
- * @param superseded a later request has taken the pod out of service on another worker
- * @param shared another request still needs the snapshot
+ * @param worker the worker that the safety checks count as down for the request
+ * @param listed whether the snapshot lists the request as one of its users. An unlisted request may be a dry run that
+ *     only watches, or a request with {@code mode: Off} that only helps to restore
+ * @param visits whether the pod had only moved to this worker during an earlier request, and originally ran on another
+ *     worker
+ * @param superseded whether a later request has taken the pod out of service on another worker
+ * @param shared whether another request still needs the snapshot
  */
 public record Admission(Optional<String> worker, boolean listed, boolean visits, boolean superseded, boolean shared) {
 
-    /** Returns the admission of the only request. */
+    /** Returns the value for a request that has the snapshot to itself. */
     public static Admission sole(Optional<String> worker) {
         return new Admission(worker, true, false, false, false);
     }

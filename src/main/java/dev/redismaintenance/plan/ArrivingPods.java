@@ -6,20 +6,24 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Finds the pods that other maintenances have sent to another worker, and that are no copy of their shard again yet. A drain that follows
- * another one meets them for a few seconds. Its maintenance waits for them, instead of being refused or moving slots.
+ * Finds the pods that other maintenances have moved to another worker, and that are not yet working copies of their
+ * shards again. When one drain follows another, the second drain finds such pods for a few seconds. The maintenance of
+ * the second drain then waits for these pods, instead of being refused or moving slots.
  */
 public record ArrivingPods(Situation s) {
 
-    /** The refusals that a starting pod causes. */
-    private static final Set<Reason> PASSING = Set.of(
+    /** The reasons for a refusal that a pod can cause while it starts. */
+    private static final Set<Reason> TEMPORARY_REFUSALS = Set.of(
             Reason.GateRefused,
             Reason.PodNotFound,
             Reason.PodNotRunning,
             Reason.NodeUnreachable,
             Reason.NotAClusterMember);
 
-    /** Returns the maintenance of a pod that may soon be a replica of this primary. The wait for an absent server has its usual limit. */
+    /**
+     * Returns the maintenance of an arriving pod that may soon be a replica of this primary. The primary waits for that
+     * pod only as long as for any other absent server.
+     */
     public Optional<Peer> toShardOf(Member primary) {
         return s.peers().stream()
                 .filter(peer -> isArriving(peer) && !peer.node().equals(Optional.of(primary.id())))
@@ -34,9 +38,14 @@ public record ArrivingPods(Situation s) {
         return s.peers().stream().anyMatch(this::isArriving);
     }
 
-    /** Turns a refusal that passes by itself into a wait. That counts as stalled if it lasts. */
+    /**
+     * Turns a refusal into a wait if its cause will end by itself. If the wait lasts too long, the maintenance counts
+     * as stalled.
+     */
     public Decision awaitInstead(Decision decided) {
-        if (s.automatic().isEmpty() || !(decided instanceof Decision.Refuse) || !PASSING.contains(decided.reason())) {
+        if (s.automatic().isEmpty()
+                || !(decided instanceof Decision.Refuse)
+                || !TEMPORARY_REFUSALS.contains(decided.reason())) {
             return decided;
         }
         boolean ownPodHasMoved = s.subject().recordedByOthers() || s.visits();
@@ -50,7 +59,7 @@ public record ArrivingPods(Situation s) {
 
     private boolean isArriving(Peer peer) {
         boolean hasLeft = peer.is(Peer.Is.AWAY) || peer.is(Peer.Is.HOMEWARD) || (peer.begun() && !peer.wants());
-        // a pod that a local volume binds to a released worker does not start before that is back
+        // a pod whose local volume is on a released worker cannot start before that worker is back
         boolean bound = peer.released() && member(peer).flatMap(Member::machine).isEmpty();
         return s.automatic()
                 .filter(request -> hasLeft && !bound)

@@ -9,12 +9,12 @@ import java.util.TreeSet;
 /**
  * The nodes that the safety checks count as unavailable while a node enters maintenance.
  *
- * <p>A worker goes down for a maintenance only after that has released it. So each step must be safe without the workers that others have
- * released, and only the result must also be safe without the node's own worker. Nodes on that worker take nothing over, because they
- * would have to give it away again.
+ * <p>A worker goes down only after its maintenance has released it. Each step must therefore be safe without the
+ * workers that other maintenances have released. Only the final state must also be safe without the node's own worker.
+ * The other nodes on the node's own worker take nothing over, because they would have to hand it over again.
  *
- * @param steps   unavailable after each step
- * @param release unavailable once the node is in maintenance
+ * @param steps the nodes that count as unavailable after each step
+ * @param release the nodes that count as unavailable once the node is in maintenance
  * @param touched the nodes whose shards must keep a copy
  */
 public record AssumedOutages(UnavailableNodes steps, UnavailableNodes release, Set<NodeId> touched) {
@@ -30,7 +30,10 @@ public record AssumedOutages(UnavailableNodes steps, UnavailableNodes release, S
                 withoutDown(s, scope == Scope.MACHINE ? leaving : node));
     }
 
-    /** Leaves out the nodes that have been down since before the maintenance: their shards lose no copy by it. */
+    /**
+     * Removes the nodes that have been down since before the maintenance. The maintenance takes no further copy from
+     * their shards.
+     */
     public static Set<NodeId> withoutDown(Situation s, Set<NodeId> nodes) {
         Set<NodeId> up = new TreeSet<>(nodes);
         up.removeIf(id -> s.view().member(id).filter(s.view()::down).isPresent()
@@ -38,7 +41,10 @@ public record AssumedOutages(UnavailableNodes steps, UnavailableNodes release, S
         return Collections.unmodifiableSet(up);
     }
 
-    /** Returns the outages to check at the start: a single-pod maintenance is refused if its worker could not be released afterwards. */
+    /**
+     * Returns the outages to assume before a maintenance begins. The maintenance of a single pod is refused at its
+     * start if the pod's worker could not be released afterwards.
+     */
     public UnavailableNodes admission(Scope scope) {
         return scope == Scope.MACHINE ? release : steps;
     }

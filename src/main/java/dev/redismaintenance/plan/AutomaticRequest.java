@@ -8,17 +8,19 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What only an automatic maintenance knows. Nobody is there to choose its way, so it waits for absent servers, and for a limited time.
+ * Holds the facts that only an automatic maintenance needs. No person is there to choose between a failover and a slot
+ * migration. An automatic maintenance therefore waits for absent servers, but only for a limited time.
  *
- * @param kind what has asked the pod to leave; empty without the webhook
- * @param awaited the servers that are restarting or cannot replicate, and may soon be a replica in sync
- * @param overdue those that were awaited for long enough
+ * @param kind the kind of request that would stop the pod; empty without the webhook
+ * @param awaited the servers that are restarting or cannot replicate, and may soon be replicas in sync
+ * @param overdue the absent servers for which the operator has waited long enough
  * @param failedShards the primaries that stay down without a successor, while a majority can still vote
- * @param moving the replicas of the pod's shard that share their primary's worker, and that the drain is about to move to another one
- * @param unjoined the empty servers that run outside the cluster, while it misses a copy of the pod's shard
- * @param copy whether the pod's eviction needs and justifies a copy
- * @param deletion present if the request waits only for a failover
- * @param stalled the maintenance was stalled at its last look
+ * @param moving the replicas of the pod's shard that share their primary's worker, and that the drain is about to move
+ *     to another worker
+ * @param unjoined the empty servers that run outside the cluster, while the cluster lacks a copy of the pod's shard
+ * @param copy the facts that decide whether copying the shard is needed and worthwhile before the pod's eviction
+ * @param deletion present for a deletion, a resize or a scale-down, which waits only for a failover
+ * @param stalled whether the maintenance was stalled at its last reconciliation
  */
 public record AutomaticRequest(
         Optional<LeaveRequest.Kind> kind,

@@ -15,18 +15,21 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Tells what somebody else has done to the node of a maintenance from what its restart or the operator has caused. Only the latter is
- * repaired. The servers tell the facts:
+ * Detects whether somebody else has removed the node of a maintenance from its cluster, or has given the node another
+ * role. The operator keeps such a change. It repairs only the changes that a restart of the node or the operator itself
+ * has caused. These facts tell the causes apart:
  *
  * <ul>
- * <li>A restart changes the run ID. The maintenance notes the run in which it has seen the node in place.</li>
+ * <li>A restart changes the run ID. The maintenance stores the run ID with which it has seen the node in its expected
+ *     role.</li>
  * <li>A server that restarts with its node ID also knows the other nodes, because both are in {@code nodes.conf}.</li>
- * <li>A server without that file starts at epoch 0. {@code CLUSTER RESET SOFT} keeps the epoch ({@code clusterReset}).</li>
- * <li>The operator resets a replica only to detach it, and never lets the others forget a member that runs.</li>
+ * <li>A server without that file starts at epoch 0. {@code CLUSTER RESET SOFT} keeps the epoch
+ *     ({@code clusterReset}).</li>
+ * <li>The operator resets a replica only to detach it, and never makes the other nodes forget a running member.</li>
  * </ul>
  *
- * @param runs those in which a maintenance has seen the pod's server in place, or removed
- * @param lent the spare nodes of other maintenances
+ * @param runs the processes of the pod's server that a maintenance has seen, each with the place that the node had then
+ * @param lent the spare nodes that other maintenances have borrowed
  * @param guests the slots that other maintenances have moved
  */
 public record ChangesByOthers(
@@ -49,20 +52,30 @@ public record ChangesByOthers(
                 .isPresent();
     }
 
-    /** Returns the run of the node if it is a member with the role that its maintenance has given it. */
+    /**
+     * Returns the server's process, to be stored, if the node is a member with the role that its maintenance has given
+     * it.
+     */
     public static Optional<ServerRun> runInPlace(Situation s) {
         return of(s).flatMap(changes -> s.target().filter(changes::isInPlace))
                 .flatMap(node -> run(node, node.role() == Role.PRIMARY ? Standing.PRIMARY : Standing.REPLICA));
     }
 
-    /** Returns the run of a node after {@code --cluster del-node}. Once its pod has restarted empty, no server shows that any more. */
+    /**
+     * Returns the server's process, to be stored, if somebody has removed the node with {@code --cluster del-node}. The
+     * removal has to be stored, because no server shows it any more once the pod has restarted empty.
+     */
     public static Optional<ServerRun> runRemoved(Situation s) {
         return s.target()
                 .filter(node -> node.isolated() && isForgotten(s.view(), node) && removed(s) && !gaveNewId(s))
                 .flatMap(node -> run(node, Standing.REMOVED));
     }
 
-    /** Returns the run of a node after {@code CLUSTER REPLICATE}. Once its pod has restarted, the servers may seem to have moved it. */
+    /**
+     * Returns the server's process, to be stored, if somebody has moved the node to another shard with
+     * {@code CLUSTER REPLICATE}. The move has to be stored, because it can look like an automatic replica migration
+     * once the pod has restarted.
+     */
     public static Optional<ServerRun> runMoved(Situation s) {
         return of(s).flatMap(changes -> s.target().filter(changes::isInOtherShard))
                 .flatMap(node -> run(node, Standing.MOVED));
@@ -119,8 +132,10 @@ public record ChangesByOthers(
     }
 
     /**
-     * Another operator may have removed the ID of a detached node while that was down. A node that was seen as an empty primary had been
-     * joined again after its reset.
+     * Returns whether the operator itself may have reset the node to detach it from its shard. The primaries normally
+     * still know such a node. After a restart they need not know it, because another operator may have removed its ID
+     * while the node was down. That exception does not apply to a node that was seen as an empty primary, because such
+     * a node had rejoined the cluster after its reset.
      */
     private boolean wasDetached(Member node) {
         boolean restarted = !runs.isEmpty() && !isSameRun(node) && !wasSeen(Standing.PRIMARY);
@@ -157,7 +172,10 @@ public record ChangesByOthers(
                         || !(mayHaveFollowedSpare(node) || wasSecondReplica(node)));
     }
 
-    /** A scale-in gives all slots of a shard to the primaries of other shards, and its nodes follow the last slot. */
+    /**
+     * Returns whether a scale-in has dissolved the node's shard. A scale-in gives all slots of the shard to the
+     * primaries of other shards. The nodes of the shard then replicate the primary that received the last slot.
+     */
     private boolean isShardDissolved() {
         List<Member> owners = view.ownersOf(shard());
         return !recorded.slotsMoved()
@@ -169,7 +187,7 @@ public record ChangesByOthers(
     }
 
     private boolean isInPlace(Member node) {
-        // a node on old files knows the others, but is in place only when they know it too
+        // a node that starts with an old nodes.conf knows the other nodes, but is a member only if they know it too
         if (!isRecorded(node) || node.isolated() || isForgotten(view, node) || !view.agreed() || concern(node)) {
             return false;
         }
@@ -178,7 +196,10 @@ public record ChangesByOthers(
                 .orElseGet(() -> node.role() == Role.PRIMARY && !node.voter());
     }
 
-    /** A node follows its last primary into another shard, if that primary was the spare of any maintenance and has gone home. */
+    /**
+     * Returns whether the node may have followed a spare into another shard. That happens if the node's last primary
+     * was a spare of any maintenance, and the spare has returned to its former shard.
+     */
     private boolean mayHaveFollowedSpare(Member node) {
         Optional<Position> own =
                 Optional.ofNullable(recorded.placement().afterwards().get(node.id()));
@@ -191,7 +212,11 @@ public record ChangesByOthers(
                                 || own.flatMap(Position::primary).equals(Optional.of(id)));
     }
 
-    /** Another maintenance has changed this node. It is no spare if it has handed over another shard, or has taken that shard over. */
+    /**
+     * Returns whether another maintenance has changed the role of the given node, and may have borrowed it as a spare.
+     * A node that owns the slots of another shard, before or during that maintenance, was part of a handover there and
+     * is no spare.
+     */
     private boolean mayBeSpareOfOthers(NodeId id) {
         Placement placement = recorded.placement();
         return placement.afterwards().containsKey(id)
@@ -201,9 +226,13 @@ public record ChangesByOthers(
                                 position.slots().isEmpty() || position.slots().intersects(shard()));
     }
 
-    /** A restart resets the pin. Beside a spare, the node is then a second replica, which migrates to a primary that has none. */
+    /**
+     * Returns whether the servers themselves may have moved the node to another shard. A restart resets
+     * {@code cluster-allow-replica-migration}, which the operator had set to no. If a spare replicates the same shard,
+     * the node is then a surplus replica, and migrates to a primary that has no replica.
+     */
     private boolean wasSecondReplica(Member node) {
-        // before the first run is noted, only a new address shows a restart
+        // until the first run ID is stored, only a new address shows that the pod has restarted
         boolean restarted =
                 !runs.isEmpty() || node.pod().filter(recorded::isOfEarlierPod).isPresent();
         return restarted
@@ -217,7 +246,10 @@ public record ChangesByOthers(
         return !recorded.loans().isEmpty() || recorded.slotsMoved();
     }
 
-    /** The replicas of such a shard may follow its last slot by themselves. */
+    /**
+     * Returns whether other maintenances have moved all slots of the node's shard away. The replicas of that shard may
+     * then follow the last slot to another shard by themselves.
+     */
     private boolean isShardMovedByOthers() {
         return shard().isEmpty()
                 && !recorded.placement().shardSlots(recorded.placement().node()).isEmpty();

@@ -17,7 +17,10 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Writes the shell commands with which a person sends commands to servers. They log in as the pod does, so no text has a password. */
+/**
+ * Writes the shell commands that a person can run to send Redis commands to servers. The shell commands take the
+ * password from the pod's own environment or files, so no message contains a password.
+ */
 public final class CliCommand {
     private static final Pattern VARIABLE = Pattern.compile("[A-Za-z_]\\w*");
 
@@ -31,9 +34,9 @@ public final class CliCommand {
     /**
      * Returns the command that runs a script in the container of each server.
      *
-     * @param input    a command whose output the script reads, or nothing
+     * @param input a shell command whose output the script reads, or an empty text
      * @param verifies whether the client checks the certificate of the server
-     * @param script   receives the call of the command line client
+     * @param script builds the script from the command line that starts redis-cli or valkey-cli
      */
     public static String script(
             Collection<Member> servers, String input, boolean verifies, UnaryOperator<String> script) {
@@ -93,7 +96,10 @@ public final class CliCommand {
         return usedAs.endsWith("_FILE") ? "$(cat \"$" + usedAs + "\")" : "$" + usedAs;
     }
 
-    /** Returns the likeliest source of the server's password that a shell can name. */
+    /**
+     * Returns the likeliest source of the server's password that a shell can read: a file, or a variable with a valid
+     * name.
+     */
     public static Optional<PasswordSource> source(Reach reach) {
         return reach.passwords().stream()
                 .filter(source -> source.usedAs().startsWith("/")

@@ -4,23 +4,29 @@ import java.time.Duration;
 import java.util.Map;
 
 /**
- * What the last check of the automatic drains has observed in a namespace. It asks no server.
+ * Holds what the last check of the automatic drains has observed in a namespace. That check asks no Redis server.
  *
- * @param demands for each worker or pod that is to leave
- * @param whereabouts by the UID of the automatic maintenance of a pod
+ * @param demands the demand for each worker that is to be drained, and for each pod that is to stop
+ * @param whereabouts where each pod is, by the UID of the pod's automatic maintenance
  */
 public record DrainActivity(Map<DrainTarget, Demand> demands, Map<String, Whereabouts> whereabouts) {
     public static final DrainActivity NONE = new DrainActivity(Map.of(), Map.of());
 
-    /** What shows that pods are to leave. */
+    /** The evidence that pods are to be stopped. */
     public enum Signal {
         /** The webhook has seen no eviction, so at most a taint announces the drain. */
         ANNOUNCEMENT,
-        /** The tool has given up and opened the worker again. Its preparation has copied no data, so it is quickly repeated. */
+        /**
+         * The draining tool has given up and uncordoned the worker. The maintenance has copied no data, so the operator
+         * can quickly prepare the worker again.
+         */
         PAUSE,
         /** Single pods are evicted while their worker stays in service. */
         EVICTION,
-        /** A drain or an update asks for the pods. Without the webhook, a cordon or a taint has to be taken for that. */
+        /**
+         * A drain or an update is trying to stop the pods. Without the webhook, a cordon or a taint counts as such a
+         * request.
+         */
         REQUEST;
 
         public boolean asks() {
@@ -29,11 +35,11 @@ public record DrainActivity(Map<DrainTarget, Demand> demands, Map<String, Wherea
     }
 
     /**
-     * How a program asks for a worker or a pod.
+     * Describes how actively a program is trying to drain a worker or to stop a pod.
      *
-     * @param quiet how long no pod of its maintenance has made progress
-     * @param silence the time since its last request
-     * @param fruitless how many of its earlier turns have ended without an eviction
+     * @param quiet how long no pod of the maintenance has made progress
+     * @param silence the time since the program's last request
+     * @param fruitless how many earlier turns of this worker or pod have ended without an eviction
      */
     public record Demand(Signal signal, Duration quiet, Duration silence, int fruitless) {}
 
@@ -47,15 +53,18 @@ public record DrainActivity(Map<DrainTarget, Demand> demands, Map<String, Wherea
         SCALED_AWAY,
         /** The pods that are still in maintenance do not exist, and neither does their StatefulSet. */
         DELETED,
-        /** All are on other workers, and not all are ready. */
+        /** All pods are on other workers, and some are not ready yet. */
         ARRIVING,
-        /** All are on other workers, and ready unless they were down before. */
+        /** All pods are on other workers. They are ready, except for pods that were down before. */
         ELSEWHERE
     }
 
     /**
-     * @param away the time since the pod left
-     * @param fails no wait makes the pod a copy again: it was down before, or it does not start on its new worker
+     * Tells where the pod of an automatic maintenance is.
+     *
+     * @param away the time since the pod left its worker
+     * @param fails whether waiting will not make the pod a copy of its shard again, because the pod was down before or
+     *     does not start on its new worker
      */
     public record Whereabouts(Pods place, Duration away, boolean fails) {
         public static final Whereabouts HERE = new Whereabouts(Pods.HERE, Duration.ZERO, false);

@@ -10,14 +10,16 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * What fails as a whole: a worker, or a zone.
+ * Groups the workers into the units that fail as a whole: either single workers or zones.
  *
  * @param byWorker the name of each worker's domain. A worker that is not listed is a domain of its own
  */
 public record FailureDomain(String kind, Map<String, String> byWorker) {
     public static final FailureDomain WORKER = new FailureDomain("worker", Map.of());
 
-    /** One of two zones always has half of the primaries, so no placement survives it. */
+    /**
+     * With only two zones, one zone has at least half of the primaries, so no placement survives the loss of that zone.
+     */
     private static final int FEWEST_ZONES = 3;
 
     /** Returns the zones, if the cluster's pods span enough of them. */
@@ -30,7 +32,10 @@ public record FailureDomain(String kind, Map<String, String> byWorker) {
                 .filter(all -> Set.copyOf(zones.values()).size() >= FEWEST_ZONES);
     }
 
-    /** Returns the workers, and then the zones if they count. A risk of a worker is also one of its zone. */
+    /**
+     * Returns the grouping by worker, and then the grouping by zone if the pods span enough zones. Workers come first,
+     * because whatever the loss of a worker breaks, the loss of its zone breaks too.
+     */
     public static List<FailureDomain> all(ClusterView view) {
         return Stream.concat(Stream.of(WORKER), zones(view).stream()).toList();
     }

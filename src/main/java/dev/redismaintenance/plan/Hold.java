@@ -1,11 +1,23 @@
 package dev.redismaintenance.plan;
 
-/** What the webhook protects by holding a pod while its maintenance has a {@link Reason}. */
+/**
+ * Tells what the webhook protects when it refuses to let a pod stop. Each {@link Reason} of a maintenance has one of
+ * these values.
+ */
 public enum Hold {
-    /** The reason occurs only when no pod waits, or shows that there is nothing to hand over. A needed pod still stays. */
+    /**
+     * The hold protects nothing: the reason occurs only when no pod waits, or it shows that there is nothing to hand
+     * over. A pod that the cluster needs is still held.
+     */
     NOTHING,
-    /** The data or the service of the pod's own shard. Once the maintenance stalls, a pod that its shard does not need may go. */
+    /**
+     * The hold protects the data or the service of the pod's own shard. Once the maintenance stalls, a pod that its
+     * shard does not need may stop.
+     */
     SHARD,
-    /** Another operation or the clients, which a further missing server would disturb. Every running server with data stays. */
+    /**
+     * The hold protects another operation or the clients, which one more missing server would disturb. Every running
+     * server with data is held.
+     */
     TURN
 }

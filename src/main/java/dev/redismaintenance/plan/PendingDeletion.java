@@ -10,13 +10,13 @@ import java.util.Set;
  */
 public record PendingDeletion(Phase phase, Set<NodeId> removed) {
 
-    /** How far the request is. */
+    /** The progress of the deletion, resize or scale-down. */
     public enum Phase {
-        /** The server that it means still runs. */
+        /** The server process that the request would stop still runs. */
         WAITING,
-        /** That server has outlasted the request, which somebody else has probably refused. */
+        /** The request has timed out and the server still runs. Somebody else has probably refused the request. */
         EXPIRED,
-        /** That server has stopped, or its pod is terminating. */
+        /** The server has stopped, or its pod is terminating. */
         STOPPED
     }
 

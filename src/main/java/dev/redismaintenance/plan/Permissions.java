@@ -8,13 +8,13 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What the Redis user and the request allow.
+ * Holds what the operator's Redis user and the NodeMaintenance allow the operator to do.
  *
- * @param denied by node, the commands that the Redis user may not run
- * @param slotsDenied the same for commands that only slot migrations need
- * @param overrides the gates that must not block
+ * @param denied for each node, the commands that the Redis user may not run
+ * @param slotsDenied for each node, the denied commands that only slot migrations need
+ * @param overrides the safety checks that must not block
  * @param keyLoss the keys that may be lost for lack of memory
- * @param automatic empty for the maintenance of a person
+ * @param automatic the facts of an automatic maintenance; empty for a manual maintenance
  */
 public record Permissions(
         Map<NodeId, List<String>> denied,

@@ -13,11 +13,11 @@ public final class PlacementRisks {
     private PlacementRisks() {}
 
     /**
-     * Describes the new risk, if there is one: copies of the pod's shard share a worker, or that worker's failure leaves no majority of
-     * primaries.
+     * Describes the new risk, if any: copies of the pod's shard share a worker, or that worker's failure leaves no
+     * majority of primaries.
      *
-     * @param recorded the recorded placement, which holds again when the node has its role back
-     * @param machines by pod, the Kubernetes Node on which it runs now
+     * @param recorded the recorded placement, which applies again when the node has its role back
+     * @param machines the worker on which each pod runs now, by the name of the pod
      */
     public static Optional<String> worse(Placement recorded, Map<String, String> machines) {
         return fewerCopies(recorded, machines)

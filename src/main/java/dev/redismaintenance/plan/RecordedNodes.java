@@ -42,7 +42,7 @@ public final class RecordedNodes {
         return added;
     }
 
-    /** Returns the member with this recorded ID, or the one that has replaced it. */
+    /** Returns the member with this recorded ID, or the member that has replaced that node. */
     public Optional<Member> member(NodeId recorded) {
         return Optional.ofNullable(present.get(recorded));
     }
@@ -52,7 +52,7 @@ public final class RecordedNodes {
         return member(recorded).map(Member::id).orElse(recorded);
     }
 
-    /** A spare that has just been detached knows nobody, but the others still know it. */
+    /** A spare that was just detached knows no other node. It still counts as a member if a primary knows it. */
     private static boolean isMember(Member node, ClusterView view) {
         return !node.isolated()
                 || view.voters().anyMatch(primary -> primary.row(node.id()).isPresent());
@@ -68,7 +68,10 @@ public final class RecordedNodes {
         }
     }
 
-    /** A StatefulSet keeps the names of its pods, so its new replica is another pod. */
+    /**
+     * Returns whether a new replica is the recorded pod under a new name. That is never so in a StatefulSet, which
+     * keeps the names of its pods.
+     */
     private static boolean isRenamed(Position was, Member is, Placement recorded, ClusterView view) {
         return is.role() == Role.REPLICA
                 && is.pod()

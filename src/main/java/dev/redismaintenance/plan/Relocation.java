@@ -13,10 +13,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Pods run on other workers than recorded, in a cluster that could lose any one worker before the maintenance.
+ * Judges the risks that arise when pods run on other workers than their snapshot recorded. It applies only to a cluster
+ * that could lose any one worker before the maintenance.
  *
- * <p>"Before" is the time before the first of overlapping maintenances, which each of their snapshots has
- * ({@link Placement#afterwards}). The one that ends last answers for the result: only then are all workers and roles final.
+ * <p>If maintenances overlap, "before" means before the first of them. Each of their snapshots records that state
+ * ({@link Placement#afterwards}). The maintenance that ends last is responsible for the result, because only then are
+ * all workers and roles final.
  */
 public final class Relocation {
     private static final int NAMED = 3;
@@ -26,7 +28,10 @@ public final class Relocation {
     private final RecordedNodes nodes;
     private final Set<NodeId> reserved;
 
-    /** Those whose loss the recorded primaries survived, the largest first. */
+    /**
+     * The kinds of failure that the majority of the recorded primaries survived: zones first if they qualify, then
+     * workers.
+     */
     private final List<FailureDomain> domains;
 
     private Relocation(Situation s, Placement recorded) {
@@ -48,7 +53,10 @@ public final class Relocation {
                 .collect(Collectors.toSet());
     }
 
-    /** Returns empty if every pod is on its recorded worker, or if the cluster could not lose every worker before either. */
+    /**
+     * Returns empty if every pod is on its recorded worker, or if the cluster could not survive the loss of some worker
+     * before the maintenance either.
+     */
     public static Optional<Relocation> of(Situation s) {
         return s.recorded()
                 .filter(r -> !s.view().blind())
@@ -78,21 +86,27 @@ public final class Relocation {
         return domains;
     }
 
-    /** Returns how many kinds of failure, of a zone and of a worker, end the majority if this node is the primary of its shard. */
+    /**
+     * Counts the kinds of failure that would end the majority of the primaries if this node were the primary of its
+     * shard. The kinds are the loss of a zone and the loss of a worker.
+     */
     public long exposureWith(Member primary) {
         return domains.stream()
                 .filter(domain -> !majorityRisksWith(primary, domain).isEmpty())
                 .count();
     }
 
-    /** The primaries of other maintenances count on their recorded workers, to which they may still be sent. */
+    /**
+     * A primary that is still in another maintenance is counted on its recorded worker, because that maintenance may
+     * still send the pod back there.
+     */
     private List<WorkerLoss.Risk> majorityRisksWith(Member primary, FailureDomain domain) {
         Optional<NodeId> shard = s.view().primaryOf(primary.id()).map(Member::id);
         if (endsLast()) {
             return WorkerLoss.ofMajority(
                     s.view()
                             .voters()
-                            .map(v -> in(WorkerLoss.position(v), shard.equals(Optional.of(v.id())) ? primary : v))
+                            .map(v -> movedTo(WorkerLoss.position(v), shard.equals(Optional.of(v.id())) ? primary : v))
                             .toList(),
                     domain);
         }
@@ -101,7 +115,7 @@ public final class Relocation {
                         .map(was -> Optional.of(nodes.id(was.id()))
                                 .filter(id -> !reserved.contains(id))
                                 .flatMap(s.view()::primaryOf)
-                                .map(now -> in(was, shard.equals(Optional.of(now.id())) ? primary : now))
+                                .map(now -> movedTo(was, shard.equals(Optional.of(now.id())) ? primary : now))
                                 .orElse(was))
                         .toList(),
                 domain);
@@ -121,7 +135,7 @@ public final class Relocation {
         List<Position> recordedRoles = before.stream()
                 .map(was -> nodes.member(was.id())
                         .filter(m -> !reserved.contains(m.id()))
-                        .map(m -> in(was, m))
+                        .map(m -> movedTo(was, m))
                         .orElse(was))
                 .toList();
         boolean wasPrimary =
@@ -169,8 +183,8 @@ public final class Relocation {
                 .toList();
     }
 
-    /** Returns the role in the pod of this node. */
-    private static Position in(Position was, Member node) {
+    /** Returns the position with the same role and slots, but in the pod and on the worker of the given node. */
+    private static Position movedTo(Position was, Member node) {
         return new Position(
                 was.id(), node.name(), node.machine(), node.address(), was.role(), was.primary(), was.slots(), 0);
     }

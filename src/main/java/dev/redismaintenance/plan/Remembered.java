@@ -8,13 +8,15 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The facts for a decision that no single observation shows. A new process starts with {@link #NOTHING} but the runs.
+ * Holds the facts from earlier reconciliations that a decision needs, because a single observation does not show them.
+ * A new operator process starts with {@link #NOTHING}, except for {@code runs}, which are stored.
  *
- * @param outOfPatience an end with {@code skipShardsRestore} has made no progress for so long that it goes on without the servers
+ * @param outOfPatience whether a maintenance that ends with {@code skipShardsRestore} has made no progress for so long
+ *     that it now ends without waiting for the servers
  * @param failover a failover in the namespace whose result is not visible yet
  * @param repeatedCopies the primaries that begin full copies again and again
  * @param lostKeys the primaries that have restarted without most of their keys
- * @param runs those in which the pod's server was seen in place, which its maintenances store
+ * @param runs the processes of the pod's server that its maintenances have seen and stored
  */
 public record Remembered(
         Reverted reverted,
@@ -40,18 +42,21 @@ public record Remembered(
     /**
      * The changes that another program has reverted twice. The operator does not make them a third time.
      *
-     * @param slots the emptied node got slots again
-     * @param replicaRole the node was made a replica again
+     * @param slots whether the program keeps giving slots to the node that the operator has emptied
+     * @param replicaRole whether the program keeps making the node a replica again
      */
     public record Reverted(Set<String> settings, boolean label, boolean slots, boolean replicaRole) {
         public static final Reverted NOTHING = new Reverted(Set.of(), false, false, false);
     }
 
     /**
-     * @param handover empty if an earlier process may have requested it
-     * @param watched the node that shows the result
-     * @param serves whether that node owns slots afterwards
-     * @param denied the server's answer, if the Redis user may not request it
+     * A failover that was requested, and whose result is not visible yet.
+     *
+     * @param handover the requested step; empty if this process only suspects that an earlier operator process has
+     *     requested a failover
+     * @param watched the node whose role shows the result
+     * @param serves whether the watched node owns slots after the failover
+     * @param denied the server's error if the Redis user may not request the failover
      */
     public record Failover(
             String maintenance,

@@ -1,11 +1,14 @@
 package dev.redismaintenance.plan;
 
-/** What else is taken out of service with the node of a pod. */
+/** Tells what else goes out of service together with the node of a pod. */
 public enum Scope {
-    /** The pod's worker, which may be serviced as soon as the node is in maintenance. */
+    /** The pod's worker goes out of service too. It may be shut down as soon as this node is in maintenance. */
     MACHINE,
-    /** The other nodes of the pod's worker. The worker may be serviced when all are in maintenance. */
+    /**
+     * The pod is one part of the maintenance of a whole worker. The worker may be shut down when all its nodes are in
+     * maintenance.
+     */
     PART,
-    /** Nothing: the pod is recreated, on this machine or another one, and serves there. */
+    /** Nothing else goes out of service. The pod is recreated on the same or another worker, and serves there. */
     MOVE
 }

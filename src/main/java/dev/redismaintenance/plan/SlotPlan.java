@@ -12,7 +12,7 @@ import java.util.TreeMap;
 /**
  * The planned slot migrations.
  *
- * @param incoming by target node, the bytes that it receives
+ * @param incoming the bytes that each target node receives
  * @param unplaced the bytes for which no target was found
  */
 public record SlotPlan(List<Transfer> transfers, Map<NodeId, Long> incoming, long unplaced, SlotRanges unplacedSlots) {

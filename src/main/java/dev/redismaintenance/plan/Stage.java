@@ -1,34 +1,34 @@
 package dev.redismaintenance.plan;
 
-/** How far a NodeMaintenance is. */
+/** The progress of a NodeMaintenance. */
 public enum Stage {
     /** A pod of a worker has no NodeMaintenance yet. */
     PENDING,
-    /** It waits for another maintenance of its cluster. */
+    /** The maintenance waits for another maintenance of its cluster. */
     QUEUED,
-    /** It takes the steps into maintenance, or waits briefly for one. */
+    /** The maintenance is taking its node out of service, or waits briefly between two steps. */
     ENTERING,
-    /** It waits for a replica to get in sync, on the way into maintenance. */
+    /** The maintenance waits for a replica to get in sync before it takes its node out of service. */
     COPYING,
-    /** It counts slots or moves them away. */
+    /** The maintenance counts the keys in its node's slots, or moves the slots away. */
     MOVING_SLOTS,
-    /** Its pod serves nothing and may be stopped, but its worker is not released. */
+    /** The pod serves nothing and may be stopped, but its worker is not released. */
     VACATED,
-    /** Its worker may be shut down. */
+    /** The pod's worker may be shut down. */
     RELEASED,
-    /** It is a dry run that has no plan yet. */
+    /** The maintenance is a dry run that has no plan yet. */
     PLANNING,
-    /** It is a dry run with a plan. */
+    /** The maintenance is a dry run with a plan. */
     PLANNED,
-    /** A person has to act before it goes on into maintenance. */
+    /** A person has to act before the maintenance can take its node out of service. */
     STALLED,
-    /** It was refused for good, and has changed nothing. */
+    /** The maintenance was refused permanently, and has changed nothing. */
     GIVEN_UP,
-    /** It restores its node. */
+    /** The maintenance is returning its node to service. */
     RETURNING,
-    /** The rest of its return waits until other pods have left or are updated. */
+    /** The remaining steps of the return to service wait until other pods have been evicted or updated. */
     POSTPONED,
-    /** A person has to act before it goes on with the return. */
+    /** A person has to act before the return to service can continue. */
     RETURN_STALLED,
     /** Nothing is left to restore. */
     ENDED;
@@ -36,8 +36,9 @@ public enum Stage {
     /**
      * Returns the stage that a decision shows.
      *
-     * @param dryRun a maintenance that became a dry run in the middle of a slot move counts as one when that move has stopped
-     * @param done it has what it asks for
+     * @param dryRun whether the maintenance is a dry run. If it became a dry run in the middle of a slot migration,
+     *     this is true only once the migration has stopped
+     * @param done whether the maintenance has reached the state that its spec asks for
      */
     public static Stage of(boolean entering, boolean dryRun, Reason reason, boolean stalled, boolean done) {
         if (stalled) {
@@ -65,7 +66,7 @@ public enum Stage {
         return done ? ENDED : underWay;
     }
 
-    /** Returns whether it changes nothing until a person, an update or another pod does something. */
+    /** Returns whether the maintenance changes nothing until a person, an update or another pod does something. */
     public boolean settled() {
         return switch (this) {
             case VACATED, RELEASED, PLANNING, PLANNED, STALLED, GIVEN_UP, POSTPONED, RETURN_STALLED, ENDED -> true;
@@ -73,17 +74,22 @@ public enum Stage {
         };
     }
 
-    /** Returns whether its node is in maintenance and serves nothing. */
+    /** Returns whether the node is in maintenance and serves nothing. */
     public boolean servesNothing() {
         return this == VACATED || this == RELEASED;
     }
 
-    /** Returns whether it is on its way into maintenance, or stalled there. */
+    /**
+     * Returns whether the maintenance has not taken its node out of service yet, and is working on that, stalled or
+     * refused.
+     */
     public boolean enters() {
         return this != PENDING && this != PLANNED && !returns() && !servesNothing();
     }
 
-    /** Returns whether it cannot go on into maintenance by itself. */
+    /**
+     * Returns whether the maintenance waits for its turn or for a person before it can take its node out of service.
+     */
     public boolean held() {
         return this == QUEUED || this == STALLED;
     }
@@ -92,7 +98,7 @@ public enum Stage {
         return this == STALLED || this == RETURN_STALLED || this == GIVEN_UP;
     }
 
-    /** Returns whether its end was asked for. */
+    /** Returns whether the end of the maintenance was asked for. */
     public boolean returns() {
         return this == RETURNING || this == POSTPONED || this == RETURN_STALLED || this == ENDED;
     }

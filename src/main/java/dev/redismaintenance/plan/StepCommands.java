@@ -14,8 +14,9 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Tells which of the denied commands a step needs. Those that only repair a node, such as {@code CLUSTER FORGET}, are never demanded
- * beforehand: if one is refused, the maintenance stalls with a cluster that is no worse off than without it.
+ * Finds the commands that a step needs and that the operator's Redis user may not run. Commands that only repair a
+ * node, such as {@code CLUSTER FORGET}, are never required in advance. If a server refuses such a command, the
+ * maintenance stalls, and the cluster is no worse off than before the attempt.
  */
 final class StepCommands {
     private static final String FAILOVER = "cluster|failover";
@@ -28,7 +29,10 @@ final class StepCommands {
 
     private StepCommands() {}
 
-    /** Returns by node the denied commands without which the cluster cannot get from its present state to the other. */
+    /**
+     * Returns, for each node, the denied commands that are needed to get the cluster from its present state to
+     * {@code after}.
+     */
     static Map<NodeId, List<String>> lacking(Situation s, ClusterView after, Optional<Step> step) {
         if (s.denied().isEmpty()) {
             return Map.of();
@@ -54,14 +58,14 @@ final class StepCommands {
 
     private static Set<String> of(Step step, ClusterView view) {
         if (step instanceof Step.RecordLoan lent) {
-            // the spare is detached when it goes home, or to another shard
-            return toLetGo(lent.loan().spare(), view);
+            // a borrowed spare has to be detached later, when it returns to its former role or is lent to another shard
+            return commandsToDetach(lent.loan().spare(), view);
         }
         if (step instanceof Step.LetGo letGo) {
-            return toLetGo(letGo.node(), view);
+            return commandsToDetach(letGo.node(), view);
         }
         if (step instanceof Step.Replicate replicate) {
-            return changesShard(replicate, view) ? toLetGo(replicate.node(), view) : Set.of(REPLICATE);
+            return changesShard(replicate, view) ? commandsToDetach(replicate.node(), view) : Set.of(REPLICATE);
         }
         return Set.of();
     }
@@ -75,13 +79,16 @@ final class StepCommands {
                 .isPresent();
     }
 
-    private static Set<String> toLetGo(NodeId node, ClusterView view) {
+    private static Set<String> commandsToDetach(NodeId node, ClusterView view) {
         boolean staysMember =
                 view.report(node).filter(NodeReport::letsGoAsMember).isPresent();
         return staysMember ? Set.of(REPLICATE) : Set.of(REPLICATE, RESET, MEET);
     }
 
-    /** The node is kept in its shard by a setting, unless its owner has set the same. */
+    /**
+     * Returns whether the operator has to change {@code cluster-allow-replica-migration} to keep the node in its shard.
+     * No change is needed if the node's own configuration already has the operator's value.
+     */
     private static boolean changesSetting(Situation s) {
         String name = Setting.ALLOW_REPLICA_MIGRATION;
         return s.target()

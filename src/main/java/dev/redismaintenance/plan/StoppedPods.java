@@ -3,7 +3,7 @@ package dev.redismaintenance.plan;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import java.util.List;
 
-/** The pods around a cluster in which certainly no server runs. */
+/** Lists the pods that may belong to a cluster, and whose servers are certainly not running. */
 public record StoppedPods(String namespace, List<PodFacts> all) {
     public static final StoppedPods NONE = new StoppedPods("", List.of());
 

@@ -10,9 +10,12 @@ import java.util.Optional;
  * @param pod the pod that the request names, if it exists
  * @param node the node ID that the pod's server reports, or else the one in the snapshot
  * @param trouble why the pod's server could not be queried
- * @param machine the Kubernetes Node that the owner of the maintenance names, if it has an owner
- * @param recordedByOthers the pod serves, but has the snapshot of an earlier request. This request has to pass the checks of a start
- * @param movesFirst the pod is a drained replica that can take over only after it has left the worker of its primary
+ * @param machine the worker that the parent NodeMaintenance names, if this maintenance is part of a worker's
+ *     maintenance
+ * @param recordedByOthers whether the pod serves, but still has the snapshot of an earlier request. The present request
+ *     then has to pass the same checks as a maintenance that begins
+ * @param movesFirst whether the pod is a replica on a drained worker that can take over only after it has moved away
+ *     from the worker of its primary
  */
 public record TargetNode(
         Optional<PodFacts> pod,

@@ -7,23 +7,29 @@ import dev.redismaintenance.cluster.view.Member;
 import java.util.Comparator;
 import java.util.Optional;
 
-/** What the remaining servers show about one that has stopped without being released. This is a pure function. */
+/**
+ * Classifies a server that has stopped without being released, by what the remaining servers report about it. This is a
+ * pure function.
+ */
 public enum UnpreparedStop {
-    /** Its pod is only unready, or only the operator cannot reach it. */
+    /** The server has not stopped: its pod is only unready, or only the operator cannot reach it. */
     STILL_RUNS,
-    /** It was a replica of a shard that has another copy, or had no data. */
+    /** The server was a replica of a shard that has another copy, or the server had no data. */
     HARMLESS,
     PRIMARY,
     LAST_COPY,
-    /** No server of its cluster answers. */
+    /** No server of the cluster answers. */
     UNKNOWN;
 
     /**
-     * The view has to be from right after the stop. The others list a dead primary as one until it returns, but without slots once a
-     * replica is elected. After a handover, such as that of a preStop hook, they list it as a replica.
+     * Classifies the stop of a pod's server. The view has to be taken right after the stop. The other nodes list a dead
+     * primary as a primary until it returns, but without slots once a replica is elected. After a handover, such as a
+     * handover by a preStop hook, they list the stopped node as a replica.
      *
-     * @param ended its container has ended. Otherwise its pod has become unready, as when its worker fails
-     * @param spare it is in maintenance or was a primary without slots at the last check, so it may have none for that reason
+     * @param ended true if the server's container has ended. False if its pod has only become unready, as when its
+     *     worker fails
+     * @param spare whether the node is in maintenance, or was a primary without slots at the last check. Its lack of
+     *     slots then does not show that a replica was elected
      */
     public static UnpreparedStop of(ClusterView view, PodFacts pod, boolean ended, boolean spare) {
         if (view.blind()) {
@@ -38,7 +44,8 @@ public enum UnpreparedStop {
         if (!ended && node.filter(view::suspected).isEmpty()) {
             return STILL_RUNS;
         }
-        // a node that announces another address is known only as one whose pod is gone
+        // a node that announces another address than its pod's cannot be matched, so take a silent primary without a
+        // pod
         return node.or(() -> view.voters()
                         .filter(m -> !m.reachable() && m.pod().isEmpty())
                         .findFirst())

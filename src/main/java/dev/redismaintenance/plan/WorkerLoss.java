@@ -15,9 +15,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds the workers or zones that a cluster cannot lose, because a majority of the primaries or a copy of some shard would not remain.
- * Only the placement counts, not the health of the nodes. A node whose worker is unknown is no copy, and shares a worker with no other
- * primary.
+ * Finds the workers or zones that a cluster cannot lose, because a majority of the primaries or a copy of some shard
+ * would not remain. Only the placement counts, not the health of the nodes. A node whose worker is unknown does not
+ * count as a copy, and is assumed to share its worker with no other primary.
  */
 public final class WorkerLoss {
     private static final int NAMED_PODS = 5;
@@ -28,7 +28,7 @@ public final class WorkerLoss {
     /**
      * One reason why the cluster cannot lose a worker.
      *
-     * @param pods the first few of the pods that share it
+     * @param pods the first few of the pods that share that worker
      */
     public record Risk(List<String> pods, String message) {}
 
@@ -60,12 +60,15 @@ public final class WorkerLoss {
                         : "");
     }
 
-    /** Returns how many primaries one worker may have, so that more than half of all remain without it. */
+    /**
+     * Returns how many primaries one worker may have, so that more than half of all primaries remain when that worker
+     * fails.
+     */
     public static int mostPrimaries(int voters) {
         return voters - (voters / 2 + 1);
     }
 
-    /** Returns the risks for the data before those for the majority. */
+    /** Returns the risks of losing all copies of a shard first, and then the risks of losing the majority. */
     public static List<Risk> worstFirst(Collection<Position> nodes, FailureDomain domain) {
         return Stream.concat(ofCopies(nodes, domain).stream(), ofMajority(nodes, domain).stream())
                 .toList();

@@ -10,12 +10,12 @@ import java.util.Optional;
 public final class ClientAccess {
     private ClientAccess() {}
 
-    /** Returns no activity for a server that does not answer. */
+    /** Returns the node's client counters, or zero counters if the server does not answer. */
     public static ClientActivity activity(Member node) {
         return node.profile().map(Profile::clients).orElse(ClientActivity.NONE);
     }
 
-    /** Returns why its connections cannot be listed, as a clause with the next step. */
+    /** Returns why the operator cannot list the node's connections, as a clause for a message. */
     public static Optional<String> cannotList(Member node) {
         if (activity(node).connected() > ClientActivity.MOST_LISTED) {
             return Optional.of(node.name() + " has more than " + ClientActivity.MOST_LISTED
@@ -24,7 +24,7 @@ public final class ClientAccess {
         return lacks(node, OptionalPermission.CLIENT_LIST);
     }
 
-    /** Returns why its sharded subscribers cannot be closed, as a clause with the next step. */
+    /** Returns why the operator cannot close the node's sharded subscribers, as a clause for a message. */
     public static Optional<String> cannotClose(Member node) {
         return cannotList(node).or(() -> lacks(node, OptionalPermission.CLIENT_KILL));
     }

@@ -16,7 +16,7 @@ public final class ClientEffects {
     private final Situation s;
     private final Member target;
 
-    /** The kinds, worst first. */
+    /** The kinds of effect on applications, the worst first. */
     public enum Kind {
         ScriptsCached,
         KeepsSlotMap,
@@ -45,7 +45,7 @@ public final class ClientEffects {
                 .toList();
     }
 
-    /** Returns what is known without a list of the connections. */
+    /** Returns the effects that are known without {@code CLIENT LIST}. */
     public static List<Effect> of(Situation s) {
         return s.target().stream()
                 .map(target -> new ClientEffects(s, target))
@@ -71,7 +71,11 @@ public final class ClientEffects {
                 .toList();
     }
 
-    /** No supported server lists its scripts. Valkey's {@code SCRIPT SHOW} needs the hash, which only {@code MONITOR} would reveal. */
+    /**
+     * Warns that cached scripts do not reach the node that takes over. The operator cannot copy them, because no
+     * supported server lists its scripts. Valkey's {@code SCRIPT SHOW} needs the hash of a script, which only
+     * {@code MONITOR} would reveal.
+     */
     private Stream<Effect> scripts() {
         boolean cached =
                 nodes(s).stream().anyMatch(node -> ClientAccess.activity(node).cachedScripts() > 0);
@@ -94,35 +98,35 @@ public final class ClientEffects {
         return nodes(s).stream()
                 .filter(node ->
                         node.voter() && !node.slots().minus(slotsIn(last, node)).isEmpty())
-                .flatMap(this::ofGiver);
+                .flatMap(this::ofSlotSource);
     }
 
     private static SlotRanges slotsIn(Situation last, Member node) {
         return last.view().member(node.id()).map(Member::slots).orElse(SlotRanges.NONE);
     }
 
-    private Stream<Effect> ofGiver(Member giver) {
+    private Stream<Effect> ofSlotSource(Member source) {
         boolean sharded = s.view()
-                .shardOf(giver.id())
+                .shardOf(source.id())
                 .anyMatch(node -> ClientAccess.activity(node).shardChannels() > 0);
-        String recovery = ClientAccess.cannotClose(giver).isEmpty()
+        String recovery = ClientAccess.cannotClose(source).isEmpty()
                 ? "the operator closes those connections, and the clients miss messages until they have subscribed again"
                 : "clients that do not subscribe again by themselves get no more messages";
         return Stream.of(
                         when(
-                                has(giver, ClientTrait.LETTUCE_6),
+                                has(source, ClientTrait.LETTUCE_6),
                                 Kind.KeepsSlotMap,
-                                "Lettuce 6 is connected to " + giver.name()
+                                "Lettuce 6 is connected to " + source.name()
                                         + ": without topology refresh, which Spring Boot 3 leaves off, it keeps sending commands there"),
                         when(
                                 sharded,
                                 Kind.Subscribers,
-                                "Sharded subscriptions in the shard of " + giver.name() + " end when its slots move: "
+                                "Sharded subscriptions in the shard of " + source.name() + " end when its slots move: "
                                         + recovery),
                         when(
-                                has(giver, ClientTrait.BLOCKS),
+                                has(source, ClientTrait.BLOCKS),
                                 Kind.BlockedClients,
-                                "Clients wait in blocking commands on " + giver.name()
+                                "Clients wait in blocking commands on " + source.name()
                                         + ": when its slots move, they are redirected or get the error UNBLOCKED"))
                 .flatMap(some -> some);
     }

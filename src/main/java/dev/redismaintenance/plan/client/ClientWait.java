@@ -9,10 +9,11 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Withholds the release of a pod while clients may still depend on it. A pod that was released is never taken back for this.
+ * Delays the release of a pod while clients may still send commands to it. A release that was already given is never
+ * withdrawn because of clients.
  *
- * @param limit counts from {@code slotsGone}; zero never waits
- * @param released the stored progress or the label has already said that the pod may stop
+ * @param limit the longest wait, counted from {@code slotsGone}; zero means no wait
+ * @param released whether the stored progress or the pod's label has already said that the pod may stop
  */
 public record ClientWait(Duration limit, Instant slotsGone, boolean released) {
     public static final int LONGEST_SECONDS = 3600;
@@ -21,13 +22,13 @@ public record ClientWait(Duration limit, Instant slotsGone, boolean released) {
         return slotsGone.plus(limit);
     }
 
-    /** Returns the wait that replaces a release, if there is one. */
+    /** Returns a wait to use instead of a decision that would release the pod, or empty if the decision stands. */
     public Optional<Decision> instead(Decision decision, Member node, StaleClientSearch search, Instant now) {
         boolean releases = (decision instanceof Decision.Done && decision.reason() == Reason.InMaintenance)
                 || decision.reason() == Reason.WaitingForRelease;
-        boolean followed = !ClientAccess.activity(node).hasOtherConnections()
+        boolean clientsHaveMoved = !ClientAccess.activity(node).hasOtherConnections()
                 || (search.stale().isEmpty() && search.isQuietFor(StaleClientSearch.CONFIRMATION));
-        if (!releases || released || followed || limit.isZero() || !now.isBefore(deadline())) {
+        if (!releases || released || clientsHaveMoved || limit.isZero() || !now.isBefore(deadline())) {
             return Optional.empty();
         }
         return Optional.of(new Decision.Wait(

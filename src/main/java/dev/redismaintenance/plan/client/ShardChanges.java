@@ -13,7 +13,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Tells on which servers the operator's own steps can end shard channels, and when they no longer can. */
+/**
+ * Finds the servers on which the operator's own steps can end sharded subscriptions, and tells when no such step is
+ * left.
+ */
 public final class ShardChanges {
     private ShardChanges() {}
 
@@ -28,13 +31,13 @@ public final class ShardChanges {
                 .collect(Collectors.toSet());
     }
 
-    /** Returns whether every server has seen the last change, and no further one is under way. */
+    /** Returns whether every server has seen the last change, and no further change is under way. */
     public static boolean areOver(Situation s, Decision decision) {
-        boolean rests = decision instanceof Decision.Refuse
+        boolean takesNoStep = decision instanceof Decision.Refuse
                 || decision instanceof Decision.Planned
                 || decision.reason() == Reason.WaitingForRelease;
         return decision instanceof Decision.Done
-                || (rests
+                || (takesNoStep
                         && s.view().agreed()
                         && !s.slots().moving()
                         && s.remembered().failover().isEmpty());

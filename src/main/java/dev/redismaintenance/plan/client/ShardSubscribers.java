@@ -11,18 +11,22 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The connections that had shard channels on a server before its shard changed.
+ * Remembers which connections had sharded subscriptions on a server before the server's shard changed.
  *
- * <p>A server ends the shard channels of each slot that gets another owner, also in a failover and on replicas ({@code clusterDelSlot}).
- * It leaves the connections open, and most libraries subscribe again only on a new one. Afterwards nothing marks such a connection, so it
- * has to be known from before.
+ * <p>A server ends the sharded subscriptions of each slot that gets another owner ({@code clusterDelSlot}). That also
+ * happens in a failover, and on replicas. The server keeps the connections open, and most client libraries subscribe
+ * again only on a new connection. The operator therefore closes these connections. It has to note them beforehand,
+ * because nothing marks them afterwards.
  *
- * @param runId the IDs of connections mean nothing after a restart
- * @param shard a digest of the primary and the slots of the server's shard, as it saw them itself
- * @param channels the number of shard channels by the ID of the connection
+ * @param runId the run ID of the server. The IDs of connections are meaningless after a restart
+ * @param shard a digest of the primary and the slots of the server's shard, as the server itself reported them
+ * @param channels the number of shard channels of each connection, by the ID of the connection
  */
 public record ShardSubscribers(NodeId node, String runId, String shard, Map<Long, Integer> channels) {
-    /** A connection that has gone on to another command has unsubscribed or has noticed the end. Closing it could fail a write. */
+    /**
+     * The last commands of a connection that still waits for messages. A connection with any other last command has
+     * unsubscribed, or has noticed that its subscription has ended. Closing that connection could make a write fail.
+     */
     private static final Set<String> OF_SUBSCRIBERS =
             Set.of("ssubscribe", "subscribe", "psubscribe", "unsubscribe", "punsubscribe", "ping");
 
@@ -30,7 +34,12 @@ public record ShardSubscribers(NodeId node, String runId, String shard, Map<Long
         channels = Map.copyOf(channels);
     }
 
-    /** @param before must have been read before the connections, so that no change in between is missed */
+    /**
+     * Notes the connections that have shard channels.
+     *
+     * @param before the server's report. The caller must read it before the connections, so that a change of the shard
+     *     between the two reads is not missed
+     */
     public static ShardSubscribers of(NodeReport before, List<ClientConnection> connections) {
         return new ShardSubscribers(
                 before.id(),
@@ -47,7 +56,10 @@ public record ShardSubscribers(NodeId node, String runId, String shard, Map<Long
         return Integer.toHexString((primary.value() + slots).hashCode());
     }
 
-    /** Returns whether the same process now sees another shard. Only then can it have ended a channel. */
+    /**
+     * Returns whether the same server process now reports another primary or other slots for its shard. Only then can
+     * the server have ended a subscription.
+     */
     public boolean shardChanged(NodeReport now) {
         return runId.equals(now.runId()) && !shard.equals(shard(now));
     }

@@ -13,28 +13,35 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Follows the connections of a node that owns no slots, to find those that keep sending it data commands.
+ * Finds stale clients: connections that keep sending data commands to a node that owns no slots.
  *
- * <p>Every client is redirected once, whenever it next uses the node. A connection is therefore stale only if two lists, at least a second
- * apart, each show a new data command. The server lists its connections only if it has redirected a command since the last check.
+ * <p>Even a correct client is redirected once, when it next uses the node. A connection is therefore stale only if two
+ * results of {@code CLIENT LIST}, at least a second apart, each show a new data command. The operator lists the
+ * connections only if the server has redirected a command since the last check.
  *
- * @param since when this process first saw the server without slots
- * @param redirections the server's counter at the last check
- * @param sightings by the ID of the connection
+ * @param since when this operator process first saw the server without slots
+ * @param redirections the server's counter of redirected commands at the last check
+ * @param sightings the latest data command of each connection, by the ID of the connection
  */
 public record StaleClientSearch(
         String runId, Instant since, Instant checked, long redirections, Map<Long, Sighting> sightings) {
-    /** A stale connection counts for this long after its last command was seen. */
+    /** A connection counts as stale for this long after its last command was seen. */
     public static final Duration REMEMBERED = Duration.ofSeconds(10);
-    /** A client that keeps sending is seen twice within this time. */
+    /** The checks see a client twice within this time if the client keeps sending commands. */
     public static final Duration CONFIRMATION = Duration.ofSeconds(3);
 
     private static final Duration IDLE_RESOLUTION = Duration.ofSeconds(1);
     private static final Duration WHILE_REDIRECTING = Duration.ofSeconds(5);
     private static final Duration WHILE_QUIET = Duration.ofSeconds(60);
-    /** A server needs 2 to 5 microseconds to list a connection (measured), so the lists take about a hundredth of its time at most. */
+    /**
+     * The shortest pause between two checks, for each connection of the server. A server needs 2 to 5 microseconds to
+     * list a connection (measured), so the checks take about a hundredth of its time.
+     */
     private static final Duration PER_CONNECTION = Duration.ofNanos(300_000);
-    /** A server rejects these too, for example for lack of a password. Probes, exporters and migrations send them. */
+    /**
+     * Commands that do not show a stale client. Probes, exporters and slot migrations send them, and a server can
+     * reject them for other reasons than a redirection, such as a missing password.
+     */
     private static final Set<String> NO_DATA = Set.of(
             "ping",
             "info",
@@ -63,8 +70,10 @@ public record StaleClientSearch(
             "restore-asking");
 
     /**
-     * @param at the end of the list that showed the connection's latest data command
-     * @param repeated an earlier list had shown an earlier one
+     * The latest data command that was seen on a connection.
+     *
+     * @param at the time at which the {@code CLIENT LIST} that showed the command had ended
+     * @param repeated whether an earlier {@code CLIENT LIST} had shown an earlier data command on the same connection
      */
     public record Sighting(ClientConnection connection, Instant at, boolean repeated) {}
 
@@ -81,13 +90,13 @@ public record StaleClientSearch(
         return server.profile().clients().redirections() != redirections;
     }
 
-    /** Returns the search after a check that has listed nothing. */
+    /** Returns the search after a check that did not run {@code CLIENT LIST}. */
     public StaleClientSearch unchanged(Instant now) {
         return new StaleClientSearch(runId, since, now, redirections, sightings);
     }
 
     /**
-     * Returns the search after a list that was read between the two instants.
+     * Returns the search after a {@code CLIENT LIST} that ran between the two instants.
      *
      * @param rejected the connections whose last command is of a kind that the server has rejected
      */
@@ -107,7 +116,11 @@ public record StaleClientSearch(
                 runId, since, to, server.profile().clients().redirections(), next);
     }
 
-    /** An exporter that reads keys names its connections so. A replica answers the reads of a connection that has asked for that. */
+    /**
+     * Returns whether the connection's last command shows a stale client. Metrics exporters also read keys, and are
+     * recognized by the name of their connections. A replica does not redirect the reads of a connection that has sent
+     * {@code READONLY}.
+     */
     private static boolean wasRedirected(ClientConnection connection, NodeReport server) {
         boolean readsHere =
                 connection.readsFromReplicas() && server.own().primary().isPresent();
@@ -121,12 +134,15 @@ public record StaleClientSearch(
                 .toList();
     }
 
-    /** Returns whether the checks have covered this much time, and have seen no data command in it. */
+    /** Returns whether the checks have covered this much time, and have seen no data command during that time. */
     public boolean isQuietFor(Duration time) {
         return !since.plus(time).isAfter(checked) && !sawAnyWithin(time);
     }
 
-    /** Checks are frequent just after the node has given up its slots, and while a connection may turn out to be stale. */
+    /**
+     * Returns the time of the next check. Checks are frequent just after the node has given up its slots, and while a
+     * connection may turn out to be stale.
+     */
     public Instant nextCheck(ClientActivity activity) {
         if (!activity.hasOtherConnections() && !sawAnyWithin(REMEMBERED)) {
             return checked.plus(WHILE_QUIET);

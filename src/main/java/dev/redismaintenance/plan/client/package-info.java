@@ -1,2 +1,5 @@
-/** Decides what the applications' connections mean for a maintenance: which are stale, which to close, and what they will notice. */
+/**
+ * Decides what the applications' connections mean for a maintenance: which clients are stale, which connections to
+ * close, and what the applications will notice.
+ */
 package dev.redismaintenance.plan.client;

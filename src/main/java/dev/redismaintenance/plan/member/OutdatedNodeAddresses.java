@@ -12,19 +12,25 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Finds the nodes that have the old address of a replica, or whose new address it lacks. Servers that restart together find the rest of
- * the cluster at once, and each other only after 6 to 21 seconds. If one is promoted meanwhile, the others send clients to its old address
- * and report it as failed (measured on Valkey 9.1). One {@code CLUSTER MEET} corrects both sides.
+ * Corrects outdated addresses between a replica and the other nodes before the replica is promoted. Servers that
+ * restart together find the rest of the cluster at once, but find each other only after 6 to 21 seconds. If one of
+ * these servers is promoted meanwhile, the other restarted servers send clients to its old address and report it as
+ * failed (measured on Valkey 9.1). One {@code CLUSTER MEET} corrects the addresses on both sides.
  */
 public final class OutdatedNodeAddresses {
     private OutdatedNodeAddresses() {}
 
-    /** Returns the step that has to precede the promotion of the replica. A handshake makes the views differ, and is waited for. */
+    /**
+     * Returns the {@code CLUSTER MEET} that has to precede the promotion of the replica. The promotion then waits for
+     * the handshake, because the nodes' views of the cluster differ until the handshake ends.
+     */
     public static Optional<Decision> correct(Situation s, Member replica) {
         return s.begun() ? before(s, replica) : Optional.empty();
     }
 
-    /** Returns the same step for a failover that belongs to no maintenance. */
+    /**
+     * Returns the {@code CLUSTER MEET} that has to precede a failover, also if the failover belongs to no maintenance.
+     */
     public static Optional<Decision> before(Situation s, Member replica) {
         if (!s.view().agreed() || address(s, replica).isEmpty()) {
             return Optional.empty();
@@ -44,7 +50,10 @@ public final class OutdatedNodeAddresses {
                         + replica.name()));
     }
 
-    /** Returns the pod's address if a primary has it for the node. One that is announced or translated cannot be compared. */
+    /**
+     * Returns the IP address of the node's pod, if a primary knows the node at that address. Returns empty for a node
+     * with an announced or translated address, which cannot be compared with the pod's address.
+     */
     private static Optional<String> address(Situation s, Member node) {
         boolean comparable = node.reachable()
                 && !node.isolated()

@@ -18,11 +18,12 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Restores the function libraries that a node has lost by leaving a shard: {@code CLUSTER REPLICATE NO ONE} and {@code CLUSTER RESET SOFT}
- * delete them with the keys ({@code emptyData}).
+ * Restores the function libraries that a node has lost when it was detached from a shard:
+ * {@code CLUSTER REPLICATE NO ONE} and {@code CLUSTER RESET SOFT} delete them with the keys ({@code emptyData}).
  *
- * <p>Nothing is carried from the step that deletes to the step that restores. Each observation shows which libraries an empty primary
- * lacks, and other nodes still have them. So the operator may stop in between.
+ * <p>The step that deletes the libraries stores nothing for the step that restores them. Each observation shows which
+ * libraries an empty primary lacks, and other nodes still have these libraries. The operator may therefore be restarted
+ * between the two steps.
  */
 public final class FunctionsBack {
     private final Situation s;
@@ -33,13 +34,17 @@ public final class FunctionsBack {
         this.placement = situation.recorded().orElseThrow().placement();
     }
 
-    /** @param slotsReturn whether the target is to take slots back */
+    /**
+     * Returns the next step that restores libraries, or empty if no library is missing.
+     *
+     * @param slotsReturn whether the target is to take slots back
+     */
     public static Optional<Decision> next(Situation s, boolean slotsReturn) {
         FunctionsBack functions = new FunctionsBack(s);
         return functions.ofTarget(slotsReturn).or(functions::ofSpares);
     }
 
-    /** Returns why a replica must not leave its shard in order to take its slots back, with the next step. */
+    /** Returns why a replica must not be detached from its shard to take its slots back, and the fix. */
     static Optional<String> wouldBeLost(Member node) {
         boolean lost =
                 node.profile().filter(p -> p.hasLibraries() && !mayRestore(p)).isPresent();
@@ -52,7 +57,11 @@ public final class FunctionsBack {
                 : Optional.empty();
     }
 
-    /** A promoted replica has exactly the target's libraries. Without one, the target gets those that all primaries have. */
+    /**
+     * Restores the libraries of the maintenance's own node. A former replica of that node that is now a primary has
+     * exactly the node's libraries. The node also gets the libraries that all primaries have, which is the only source
+     * if no replica was promoted.
+     */
     private Optional<Decision> ofTarget(boolean slotsReturn) {
         boolean emptyAgain = placement.own().role() == Role.PRIMARY
                 && placement.own().slots().isEmpty()
@@ -86,7 +95,10 @@ public final class FunctionsBack {
                 .filter(name -> each.stream().allMatch(names -> names.contains(name)));
     }
 
-    /** The permission was there when the spare was lent. If it is gone, the step fails and names it. */
+    /**
+     * Restores the libraries of the borrowed spares. The operator checked its permissions when it borrowed each spare.
+     * If a permission was revoked since, the step fails and names that permission.
+     */
     private Optional<Decision> ofSpares() {
         return s.loans().stream()
                 .flatMap(
@@ -98,7 +110,10 @@ public final class FunctionsBack {
                 .findFirst();
     }
 
-    /** A library that no primary has any more was deleted by its owner, and stays deleted. */
+    /**
+     * Copies missing libraries to an empty primary. A library that no primary has any more was deleted on purpose, and
+     * stays deleted.
+     */
     private Optional<Decision> copy(Member node, Collection<String> wanted, List<Member> firstChoice) {
         if (node.role() != Role.PRIMARY
                 || node.voter()

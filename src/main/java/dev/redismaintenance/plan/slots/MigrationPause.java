@@ -15,20 +15,22 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Holds a slot migration back for a terminating primary, whose server stays healthy while a preStop hook runs.
+ * Pauses a slot migration while the pod of a primary is terminating. The server of such a pod still looks healthy while
+ * a preStop hook runs.
  *
- * <p>Keys that arrive at such a primary may be lost with its pod. Its failover also needs quiet: Redis forgets open slots in it, and a
- * target that raises the epoch can void the election (clusterSendFailoverAuthIfNeeded). A source without a good replica goes on,
- * because each key that leaves it is saved.
+ * <p>Keys that arrive at that primary may be lost with its pod. A migration also disturbs the primary's failover: Redis
+ * forgets open slots in a failover, and a migration target that raises the epoch can void the election
+ * (clusterSendFailoverAuthIfNeeded). The migration continues if the terminating primary is a source without a good
+ * replica, because each key that moves away from it is saved.
  */
 public final class MigrationPause {
     private MigrationPause() {}
 
-    /** Returns the step that stops a running migration. The slots that are open still arrive. */
+    /** Returns the step that stops a running migration. The slots that are already being moved are still completed. */
     public static Optional<Decision> pause(Situation s, Reason reason) {
         return s.slots()
                 .working()
-                .flatMap(working -> inTheWayOf(s.view(), working.transfers()))
+                .flatMap(working -> terminatingBlocker(s.view(), working.transfers()))
                 .map(pod -> Decisions.act(
                         new Step.StopSlots(Set.of()),
                         reason,
@@ -37,14 +39,14 @@ public final class MigrationPause {
 
     /** Returns the wait before a migration that would be paused at once. */
     static Optional<Decision> await(Situation s, List<Transfer> transfers, Reason reason) {
-        return inTheWayOf(s.view(), transfers)
+        return terminatingBlocker(s.view(), transfers)
                 .map(pod -> Decisions.wait(
                         reason,
                         "pod " + pod.name() + " is terminating. The slot migration continues after its failover or its"
                                 + " restart. If neither comes, check the kubelet of its worker"));
     }
 
-    private static Optional<Member> inTheWayOf(ClusterView view, List<Transfer> transfers) {
+    private static Optional<Member> terminatingBlocker(ClusterView view, List<Transfer> transfers) {
         List<Transfer> left = transfers.stream()
                 .filter(transfer -> opensSlots(view, transfer))
                 .toList();

@@ -12,11 +12,17 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Cancels an import task of Redis whose {@linkplain NodeRow#isLostSourceOf source is lost}, and which no worker follows. */
+/**
+ * Cancels an import task of Redis's atomic slot migration whose {@linkplain NodeRow#isLostSourceOf source is lost}, if
+ * no running migration of this operator process is watching that task.
+ */
 public final class StaleImport {
     private StaleImport() {}
 
-    /** Returns the step for such a task of this maintenance. It asks no gate, because the cluster is unhealthy just then. */
+    /**
+     * Returns the step that cancels such a task of this maintenance. The step skips the safety checks, because the
+     * failed source makes the cluster unhealthy at that very moment.
+     */
     public static Optional<Decision> cancel(Situation s, Reason reason) {
         if (s.slots().moving()) {
             return Optional.empty();
@@ -34,7 +40,10 @@ public final class StaleImport {
                                 + s.view().nameOf(task.source()) + " has failed"));
     }
 
-    /** The replicas of a target list its tasks too. */
+    /**
+     * Returns only the tasks of which the reporting node is the target, because the replicas of a target list its tasks
+     * too.
+     */
     private static Stream<SlotJob> staleTasks(NodeReport report) {
         return report.jobs().stream()
                 .filter(task -> report.way() == MoveWay.ATOMIC_FROM_TARGET
