@@ -159,7 +159,7 @@ public class NodeMaintenanceSpec {
 
     @Size(max = 16)
     @JsonPropertyDescription("Names of safety checks to override. Whoever sets this field must have the verb \"override\" on "
-            + "nodemaintenances.redis-maintenance.dev. It works only if the operator runs with redis-maintenance.override-gates=true. "
+            + "nodemaintenances.redis-maintenance.dev. It works only with operator.overrideGates=true in the operator's chart. "
             + "CapacityAvailable cannot be overridden. Default: none.")
     private List<String> overrideGates = new ArrayList<>();
 

@@ -125,6 +125,11 @@ public final class SlotRanges {
         return Objects.hash(bits);
     }
 
+    /** Describes the role of a primary that owns these slots. */
+    public String asRole() {
+        return isEmpty() ? "primary without slots" : "primary of [" + this + "]";
+    }
+
     @Override
     public String toString() {
         StringBuilder text = new StringBuilder();

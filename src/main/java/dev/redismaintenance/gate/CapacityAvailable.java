@@ -7,11 +7,10 @@ import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.slots.KeyLoss;
 import dev.redismaintenance.cluster.text.Bytes;
+import dev.redismaintenance.cluster.text.Plural;
 import dev.redismaintenance.cluster.view.Member;
-import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 /** Do the nodes that take a shard, a copy or slots have the memory for them, and those that send them? {@link Room} has the rule. */
 final class CapacityAvailable implements Gate {
@@ -45,13 +44,12 @@ final class CapacityAvailable implements Gate {
         }
         KeyLoss allowed = question.moving().allowed();
         long missing = unplaced + missing(question, allowed);
-        String rooms = question.now().all().stream().filter(m -> incoming.containsKey(m.id()) || unplaced > 0 && takes(question, m))
-                .sorted(Comparator.comparing(Member::name)).map(m -> roomText(question, m))
-                .collect(Collectors.joining(", "));
+        String rooms = Plural.some(question.now().all().stream()
+                .filter(m -> incoming.containsKey(m.id()) || unplaced > 0 && takes(question, m)).map(m -> roomText(question, m)).toList());
         if (missing > 0) {
-            String away = question.now().all().stream().filter(m -> m.role() == Role.PRIMARY && !m.available()
+            String away = Plural.some(question.now().all().stream().filter(m -> m.role() == Role.PRIMARY && !m.available()
                     && !question.away().leaving().contains(m.id()) && !incoming.containsKey(m.id()))
-                    .map(m -> m.name() + " (" + whyUnavailable(m) + ")").sorted().collect(Collectors.joining(", "));
+                    .map(m -> m.name() + " (" + whyUnavailable(m) + ")").toList(), 2);
             if (rooms.isEmpty() && !away.isEmpty()) {
                 return Verdict.refused(CapacityAvailable, Bytes.text(all) + " of data must move, and no other primary is available: " + away
                         + ". Get them ready first");
@@ -59,7 +57,7 @@ final class CapacityAvailable implements Gate {
             return Verdict.refused(CapacityAvailable, Bytes.text(all) + " of data must move, but there is no room for " + Bytes.text(missing)
                     + ". " + (rooms.isEmpty() ? "There is no other primary" : "Free memory: " + rooms)
                     + (away.isEmpty() ? "" : ". Not available: " + away)
-                    + ". Raise maxmemory or the memory limit of the container, add a primary or a replica, or delete data"
+                    + ". Raise maxmemory or the memory limit"
                     + wayOfCaches(allowed));
         }
         long lost = allowed == KeyLoss.NONE ? 0 : missing(question, KeyLoss.NONE);
@@ -89,7 +87,7 @@ final class CapacityAvailable implements Gate {
 
     private static String wayOfCaches(KeyLoss allowed) {
         return switch (allowed) {
-            case NONE -> ". If keys may be lost, as in a cache, set allowKeyLoss: Evict";
+            case NONE -> ". For a cache, set allowKeyLoss: Evict, which loses keys";
             case EVICTED -> ". To move the slots without their keys, set allowKeyLoss: Drop";
             case DROPPED -> "";
         };

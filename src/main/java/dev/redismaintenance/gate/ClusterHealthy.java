@@ -27,9 +27,10 @@ final class ClusterHealthy implements Gate {
             return Verdict.refused(ClusterHealthy, "no server of the cluster can be read, so its health is not known");
         }
         if (!view.agreed()) {
-            String message = "the nodes do not agree on the topology: " + some(view.disagreements());
+            String message = "the nodes do not agree on the topology yet: "
+                    + view.disagreements().stream().findFirst().orElse("their views differ");
             return question.begun() ? Verdict.waiting(ClusterHealthy, message)
-                    : Verdict.refused(ClusterHealthy, message + ". Wait until they agree, or repair the cluster");
+                    : Verdict.refused(ClusterHealthy, message + ". If this lasts, compare CLUSTER NODES on these servers");
         }
         SlotRanges uncovered = view.uncovered();
         if (!uncovered.isEmpty()) {
@@ -45,31 +46,30 @@ final class ClusterHealthy implements Gate {
         }
         if (!doubtful.isEmpty()) {
             return Verdict.refused(ClusterHealthy, "open slots that only the importing node reports: " + some(texts(view, doubtful))
-                    + ". Its keys in them may be old copies, which a Redis can find when it restarts: then run CLUSTER SETSLOT <slot> "
-                    + "STABLE on it. If a migration was interrupted, redis-cli --cluster fix moves the keys to the owner of the slot");
+                    + ". If its keys there are old copies from a restart, run CLUSTER SETSLOT <slot> STABLE on it. After an interrupted "
+                    + "migration, run redis-cli --cluster fix");
         }
         List<Member> strangers = view.voters().filter(m -> m.pod().isEmpty() && !m.failing()).toList();
         if (!strangers.isEmpty()) {
             return Verdict.refused(ClusterHealthy, "no pod of this namespace has the address of the primary " + names(strangers)
-                    + ", and no pod that may belong to this cluster answers with its node ID. If it runs in this namespace, set "
-                    + "cluster-announce-hostname on each server to a name that begins with the name of its pod. All nodes of the cluster "
-                    + "must be pods in the namespace of the NodeMaintenance");
+                    + ". If it runs in this namespace, set cluster-announce-hostname on each server to a name that begins with the name "
+                    + "of its pod");
         }
         List<Member> down = view.voters().filter(m -> !m.goodVoter() && !question.excused().contains(m.id())).toList();
         if (!down.isEmpty() && down.stream().noneMatch(m -> m.reachable() || view.suspected(m))) {
             return Verdict.refused(ClusterHealthy, "the operator cannot read primaries that no other node reports as failed: "
-                    + down.stream().map(m -> m.name() + " (" + why(m) + ")").collect(Collectors.joining(", "))
-                    + ". Restore its access to them");
+                    + withCause(down) + ". Restore its access to them");
         }
         if (!down.isEmpty()) {
-            return Verdict.refused(ClusterHealthy, "primaries with slots are not healthy: "
-                    + down.stream().map(m -> m.name() + " (" + why(m) + ")").collect(Collectors.joining(", ")) + ". Repair them first"
-                    + promotions(view));
+            // The other primaries report cluster_state:fail only because of those that have failed.
+            List<Member> failed = down.stream().filter(m -> m.failing() || m.problem().isPresent()).toList();
+            return Verdict.refused(ClusterHealthy, "primaries with slots are not healthy: " + withCause(failed.isEmpty() ? down : failed)
+                    + ". Repair them first" + promotions(view));
         }
         List<Member> full = view.voters().filter(m -> !question.begun() && m.diskTrouble().isPresent())
                 .filter(m -> question.after().member(m.id()).filter(Member::voter).isPresent()).toList();
         if (!full.isEmpty()) {
-            return Verdict.refused(ClusterHealthy, full.stream().map(m -> cannotWrite(m)).collect(Collectors.joining(". ")));
+            return Verdict.refused(ClusterHealthy, cannotWrite(full.get(0)));
         }
         if (!question.excused().isEmpty()) {
             return Verdict.passed(ClusterHealthy, "the other shards can fail over, although these primaries stay down: "
@@ -90,8 +90,7 @@ final class ClusterHealthy implements Gate {
                 .flatMap(lost -> view.replicasOf(lost.id()).stream().filter(Member::reachable)
                         .max(Comparator.comparingLong(m -> m.report().orElseThrow().replication().offset())).stream())
                 .map(replica -> "CLUSTER FAILOVER " + (majority ? "FORCE" : "TAKEOVER") + " on " + replica.name()).sorted().toList();
-        return commands.isEmpty() ? "" : ". If a primary has lost its files and no replica is elected, accept the data of a replica, which "
-                + "may be older: " + some(commands);
+        return commands.isEmpty() ? "" : ". If their files are lost, accept the older data of a replica: " + some(commands);
     }
 
     private static String cannotWrite(Member m) {
@@ -108,6 +107,12 @@ final class ClusterHealthy implements Gate {
         return "slot " + o.slot() + " from " + view.nameOf(o.source()) + " to " + view.nameOf(o.target());
     }
 
+    private static String withCause(List<Member> primaries) {
+        Member first = primaries.stream().min(Comparator.comparing(Member::name)).orElseThrow();
+        List<String> others = primaries.stream().filter(m -> m != first).map(Member::name).toList();
+        return first.name() + " (" + why(first) + ")" + (others.isEmpty() ? "" : ", " + Plural.some(others, 2));
+    }
+
     private static String why(Member m) {
         if (m.failing()) {
             return "reported as failed" + m.problem().map(p -> ": " + p).orElse("");
@@ -116,7 +121,7 @@ final class ClusterHealthy implements Gate {
     }
 
     private static String names(List<Member> members) {
-        return members.stream().map(Member::name).collect(Collectors.joining(", "));
+        return Plural.some(members.stream().map(Member::name).toList(), 1);
     }
 
     static String some(List<String> all) {

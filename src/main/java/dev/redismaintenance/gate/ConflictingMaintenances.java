@@ -53,7 +53,7 @@ final class ConflictingMaintenances {
             List<Peer> conflicting = first.stream()
                     .filter(p -> p.is(Peer.Is.EXCLUSIVE) || (!p.settled() && (movesSlots || sharesShard(p))))
                     .toList();
-            return conflicting.isEmpty() ? Optional.empty() : Optional.of(waitingFor(conflicting));
+            return conflicting.isEmpty() ? Optional.empty() : Optional.of(goesFirst(conflicting) + ", because it changes this cluster too");
         });
     }
 
@@ -102,8 +102,8 @@ final class ConflictingMaintenances {
             List<Peer> inShard = ofOtherWorkers.stream()
                     .filter(p -> leavingWith(p).map(this::shardOf).anyMatch(primary.id()::equals))
                     .toList();
-            return waitingFor(inShard.isEmpty() ? ofOtherWorkers : inShard)
-                    + ". Together they would leave the shard of "
+            return goesFirst(inShard.isEmpty() ? ofOtherWorkers : inShard)
+                    + ", because both at once would leave the shard of "
                     + primary.name() + " (slots " + primary.slots() + ") too few in-sync copies";
         });
     }
@@ -131,7 +131,7 @@ final class ConflictingMaintenances {
         return view.survivableFailures(down) >= 0
                 ? Optional.empty()
                 : Optional.of(
-                        waitingFor(ofOtherWorkers) + ". Together they would take away the majority of the voting primaries");
+                        goesFirst(ofOtherWorkers) + ", because both at once would take away the majority of the voting primaries");
     }
 
     /**
@@ -149,10 +149,7 @@ final class ConflictingMaintenances {
         return cluster.voters().map(Member::slots).collect(Collectors.toSet());
     }
 
-    private static String waitingFor(List<Peer> peers) {
-        List<String> names = peers.stream()
-                .map(p -> "NodeMaintenance " + p.name() + " (pod " + p.podName() + ")")
-                .toList();
-        return "waiting for " + ClusterHealthy.some(names) + ", which changes this cluster first";
+    private static String goesFirst(List<Peer> peers) {
+        return peers.getFirst().goesFirst();
     }
 }

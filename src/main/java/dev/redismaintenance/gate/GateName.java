@@ -13,7 +13,8 @@ public enum GateName {
                     + "another."),
     RedundancyKept(
             "Does every affected shard keep an in-sync copy on another worker, and as many replicas as min-replicas-to-write demands?",
-            "Add a replica on another worker, or wait until one is in sync. If all copies are on one worker, use nodeName."),
+            "Add a replica on another worker, or wait until one is in sync. If all copies are on one worker, use nodeName. "
+                    + "If you lower min-replicas-to-write for a maintenance, set it back afterwards."),
     CapacityAvailable(
             "Does every node that will take a shard, a copy or slots have enough memory for them, below maxmemory and below the limit of "
                     + "its container, and every node that will send them?",

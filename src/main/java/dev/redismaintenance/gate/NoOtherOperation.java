@@ -30,7 +30,7 @@ final class NoOtherOperation implements Gate {
         }
         if (!others.takeovers().isEmpty()) {
             return Verdict.waiting(NoOtherOperation,
-                    others.takeovers().stream().map(t -> text(t)).distinct().collect(Collectors.joining("; ")));
+                    text(others.takeovers().getFirst()));
         }
         Optional<String> conflict = ConflictingMaintenances.of(question);
         if (conflict.isPresent()) {
@@ -39,7 +39,7 @@ final class NoOtherOperation implements Gate {
         List<Rollout> unpaced = others.rollouts().stream().filter(r -> !r.paced()).toList();
         if (!unpaced.isEmpty()) {
             String updates = unpaced.stream().map(r -> text(r)).collect(Collectors.joining("; "))
-                    + ". Wait until the update is complete, or pause it (strategy OnDelete, or a partition) and let the pods become ready";
+                    + ". Wait until the update is complete";
             return question.begun() ? Verdict.waiting(NoOtherOperation, updates) : Verdict.refused(NoOtherOperation, updates);
         }
         return Verdict.passed(NoOtherOperation, "no other maintenance is in the way, no shard is failing over, and "
@@ -47,8 +47,8 @@ final class NoOtherOperation implements Gate {
     }
 
     private static String text(Rollout rollout) {
-        List<String> revisions = rollout.revisions().entrySet().stream().map(e -> e.getKey() + " on " + ClusterHealthy.some(e.getValue())).toList();
-        return "the pods of " + rollout.owner() + " are being updated: revision " + ClusterHealthy.some(revisions) + (rollout.away().isEmpty() ? "" : "; not ready or being replaced: " + ClusterHealthy.some(rollout.away()))
+        return "the pods of " + rollout.owner() + " are being updated"
+                + (rollout.away().isEmpty() ? "" : "; not ready or being replaced: " + ClusterHealthy.some(rollout.away()))
                 + (rollout.toCome().isEmpty() ? "" : "; still to be replaced: " + ClusterHealthy.some(rollout.toCome()));
     }
 

@@ -80,6 +80,11 @@ public record Peer(String name, String podName, Optional<NodeId> node, Optional<
         return (is(Is.BARE_DRAIN) ? "the drain of worker " : "NodeMaintenance ") + name;
     }
 
+    /** Returns the clause that tells another maintenance why it waits. */
+    public String goesFirst() {
+        return request() + (is(Is.BARE_DRAIN) ? "" : " (pod " + podName() + ")") + " goes first";
+    }
+
     public boolean wants() {
         return is.contains(Is.WANTING);
     }

@@ -5,7 +5,7 @@ import static dev.redismaintenance.gate.GateName.QuorumSafe;
 import dev.redismaintenance.cluster.text.Plural;
 import dev.redismaintenance.cluster.view.Member;
 import java.util.List;
-import java.util.stream.Collectors;
+import java.util.Optional;
 
 /**
  * Does a majority of the voters stay after the step, when all that may go down at any moment do?
@@ -24,13 +24,19 @@ final class QuorumSafe implements Gate {
             return Verdict.passed(QuorumSafe, staying.size() + " of " + voters.size() + " voting primaries stay, and " + quorum
                     + " are needed; the cluster survives " + Plural.of(staying.size() - quorum, "more failure"));
         }
-        String gone = voters.stream().filter(m -> !staying.contains(m))
-                .map(m -> m.name() + (question.away().down().contains(m.id()) ? "" : " (down)")).collect(Collectors.joining(", "));
         return Verdict.refused(QuorumSafe, "only " + staying.size() + " of " + voters.size() + " voting primaries would stay, and "
-                + quorum + " are needed. Counted as gone: " + gone
-                + ". A node counts as gone if its worker is released for maintenance, by another NodeMaintenance that is Ready "
-                + "or by this one. End the other maintenance first, or use nodeName: it takes all primaries of a worker out of "
-                + "service one after another");
+                + quorum + " are needed" + whyGone(question, voters.stream().filter(m -> !staying.contains(m)).toList()));
+    }
+
+    private static String whyGone(Question question, List<Member> gone) {
+        List<String> down = gone.stream().filter(m -> !question.away().down().contains(m.id())).map(Member::name).toList();
+        if (!down.isEmpty()) {
+            return ". Repair these primaries first: " + Plural.some(down);
+        }
+        Optional<Member> own = question.moving().home().flatMap(question.now()::member);
+        boolean sameWorker = own.filter(node -> gone.stream().allMatch(node::onMachineOf)).isPresent();
+        return ", because " + Plural.some(gone.stream().map(Member::name).toList()) + " may stop. "
+                + (sameWorker ? "Use nodeName, which hands all primaries of the worker over first" : "End the other maintenance first");
     }
 
     /** In the cluster as it will be, a replica that is in order now votes as soon as it is promoted. */

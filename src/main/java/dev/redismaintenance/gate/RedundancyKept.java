@@ -39,8 +39,7 @@ final class RedundancyKept implements Gate {
         List<Member> staying = after.shardOf(primary.id()).filter(m -> staysGood(question, m)).toList();
         if (staying.isEmpty()) {
             return Verdict.refused(RedundancyKept, "the shard of " + primary.name() + " (slots " + primary.slots()
-                    + ") would have no in-sync copy outside the workers that count as gone. Add a replica on another worker, or wait "
-                    + "until one is in sync" + stopping(after, primary));
+                    + ") would have no in-sync copy" + whyNoCopy(question, after, primary));
         }
         boolean losesCopy = after.shardOf(primary.id()).anyMatch(m -> question.away().leaving().contains(m.id()) && m.goodCopy());
         if (losesCopy && staying.stream().allMatch(Member::mayEndAtChange)) {
@@ -58,11 +57,16 @@ final class RedundancyKept implements Gate {
         return Verdict.passed(RedundancyKept, "");
     }
 
-    private static String stopping(ClusterView after, Member primary) {
-        return after.shardOf(primary.id()).flatMap(m -> m.pod().stream()).filter(p -> p.terminating() || p.leave().overridden()).findFirst()
-                .map(p -> ". Pod " + p.name() + " counts as gone, because "
-                        + (p.terminating() ? "it is terminating" : "someone has given it the label redis-maintenance.dev/drainable"))
-                .orElse("");
+    private static String whyNoCopy(Question question, ClusterView after, Member primary) {
+        List<Member> copies = after.shardOf(primary.id()).sorted(Comparator.comparing(Member::name)).toList();
+        String addReplica = ". Add a replica on another worker";
+        return copies.stream().flatMap(m -> m.pod().stream()).filter(p -> p.terminating() || p.leave().overridden()).findFirst()
+                .map(p -> ", because pod " + p.name() + (p.terminating() ? " is terminating. Wait until it is back"
+                        : " has the label redis-maintenance.dev/drainable, and may stop" + addReplica))
+                .or(() -> copies.stream().filter(m -> !question.away().leaving().contains(m.id())).findFirst()
+                        .map(m -> ", because " + m.name() + (m.reachable() ? " is not in sync. Wait until it has caught up"
+                                : " does not answer. Bring it back")))
+                .orElse(", because " + Plural.some(copies.stream().map(Member::name).toList()) + " may stop" + addReplica);
     }
 
     private static String copies(Question question, ClusterView after, NodeId primary) {

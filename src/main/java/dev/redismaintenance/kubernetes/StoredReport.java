@@ -83,7 +83,7 @@ public record StoredReport(String name, String version, Optional<ProtectedCluste
                 .findFirst()
                 .or(() -> listed.stream().filter(any -> mayBeOmitted).findFirst())
                 .filter(one -> one.drainable() == ConditionStatus.False)
-                .map(ProtectedClusterStatus.Worker::message);
+                .map(one -> one.name().equals(worker) ? one.message() : "the drains of many workers would be held. See kubectl describe protectedclusters");
     }
 
     public List<ProtectedClusterStatus.Workload> workloads() {

@@ -16,7 +16,7 @@ public enum Metric {
     // of each maintenance that exists now
     CLOSED("redis_maintenance_closed", Type.GAUGE, Unit.NONE, "1 from the start of the maintenance until the node is back in service; else 0.", NAMESPACE, NAME),
     SINCE("redis_maintenance_since_timestamp_seconds", Type.GAUGE, Unit.UNIX_SECONDS, "When the maintenance started. Absent while the node is in service.", NAMESPACE, NAME),
-    OVERDUE("redis_maintenance_overdue", Type.GAUGE, Unit.NONE, "1 if the maintenance has lasted longer than `redis-maintenance.overdue-after`; else 0.", NAMESPACE, NAME),
+    OVERDUE("redis_maintenance_overdue", Type.GAUGE, Unit.NONE, "1 if the maintenance has lasted longer than `operator.overdueAfter`; else 0.", NAMESPACE, NAME),
     READY("redis_maintenance_ready", Type.GAUGE, Unit.NONE, "1 while Ready=True: the worker can be serviced; else 0.", NAMESPACE, NAME),
     STALLED("redis_maintenance_stalled", Type.GAUGE, Unit.NONE, "1 while Stalled=True: a person must act; else 0.", NAMESPACE, NAME),
     STALE_CLIENTS("redis_maintenance_stale_clients", Type.GAUGE, Unit.NONE,

@@ -1,5 +1,6 @@
 package dev.redismaintenance.plan;
 
+import dev.redismaintenance.cluster.text.MessageText;
 import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.gate.Peer;
 import java.util.Optional;
@@ -50,10 +51,10 @@ public record ArrivingPods(Situation s) {
         }
         boolean ownPodHasMoved = s.subject().recordedByOthers() || s.visits();
         if (!s.view().agreed() && (ownPodHasMoved || s.peers().stream().anyMatch(Peer::begun))) {
-            return new Decision.Wait(Reason.WaitingForViews, decided.message(), decided.gates());
+            return new Decision.Wait(Reason.WaitingForViews, MessageText.cause(decided.message()), decided.gates());
         }
         return exist() || (ownPodHasMoved && s.trouble().isPresent())
-                ? new Decision.Wait(Reason.WaitingForPod, decided.message(), decided.gates())
+                ? new Decision.Wait(Reason.WaitingForPod, awaited() + " has just restarted or moved, and has not joined the cluster yet", decided.gates())
                 : decided;
     }
 
@@ -66,6 +67,14 @@ public record ArrivingPods(Situation s) {
                 .filter(request ->
                         peer.node().filter(request.awaited()::contains).isPresent() || peer.is(Peer.Is.REJOINING))
                 .isPresent();
+    }
+
+    private String awaited() {
+        return s.peers().stream()
+                .filter(this::isArriving)
+                .findFirst()
+                .map(peer -> "pod " + peer.podName())
+                .orElse("the pod");
     }
 
     private Optional<Member> member(Peer peer) {

@@ -66,10 +66,10 @@ public final class Decisions {
         List<Verdict> verdicts = moment.heard(all);
         Optional<Decision> wait = verdicts.stream().filter(v -> v.answer() == Verdict.Answer.Waiting).findFirst()
                 .map(v -> new Decision.Wait(v.gate() == GateName.NoOtherOperation ? Reason.WaitingForTurn : Reason.WaitingForViews,
-                        v.gate() + ": " + v.message(), verdicts));
+                        v.message(), verdicts));
         return wait.or(() -> verdicts.stream().filter(v -> v.answer() == Verdict.Answer.Refused).findFirst()
                 .map(v -> new Decision.Refuse(v.gate() == GateName.CapacityAvailable ? Reason.InsufficientCapacity : whenRefused,
-                        v.gate() + ": " + v.message(), verdicts)));
+                        v.message(), verdicts)));
     }
 
     /** The step, if the gates let it pass in this very situation. */

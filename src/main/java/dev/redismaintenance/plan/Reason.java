@@ -105,7 +105,8 @@ public enum Reason {
             "A replica is not in sync yet, or not all primaries know it as a replica yet.",
             "Wait until the copy is complete. If the maintenance is stalled, no copy has made progress for a minute: check the "
                     + "replication link of the replica that the message names. If the link stays down, read its log, and check "
-                    + "masterauth and masteruser. If the maintenance has not started yet, demoteNode: false lets the slots move instead."),
+                    + "masterauth and masteruser. If the maintenance has not started yet, demoteNode: false lets the slots move instead. "
+                    + "At its end, skipShardsRestore: true ends the wait."),
     WaitingForFailedNode(Hold.SHARD,
             "The primary of the shard has failed, and the node in maintenance was promoted. Its worker must not be shut down now.",
             "Bring the failed node back: the operator then hands the shard over again. After 5 minutes it uses a spare node or moves the "
@@ -126,7 +127,7 @@ public enum Reason {
     WaitingForPod(Hold.SHARD,
             "The pod is not running, or its server does not answer or does not see a healthy cluster yet.",
             "Wait until the pod is running and has loaded its data. If a spare node that was in use is gone for good, run CLUSTER FORGET "
-                    + "with its ID on every node."),
+                    + "with its ID on every node, or set skipShardsRestore: true."),
     WaitingForName(Hold.NOTHING,
             "The pod has returned, but DNS does not know the name that its server announces, or still returns the old address.",
             "Wait: at most a minute after the start of the pod."),
@@ -142,15 +143,15 @@ public enum Reason {
             "All pods restarted with new addresses and lost contact. The operator is connecting their servers again.",
             "Wait. If the message names a primary that is missing, bring it back."),
     WaitingForRelease(Hold.TURN,
-            "The pod serves nothing any more, but its worker is not released: other pods there are not ready for the "
-                    + "maintenance yet, or only this pod was asked to leave.",
-            "Look at the NodeMaintenance of the worker, if there is one."),
+            "The pod has handed over, and serves nothing any more. If an update or an eviction has asked for this pod alone, it may stop "
+                    + "now. If its worker is in maintenance, that worker must not be shut down yet.",
+            "Wait. The NodeMaintenance of the worker, if there is one, says what is missing."),
     WaitingForUpdate(Hold.NOTHING,
             "The pod was updated and serves as a replica. It gets its primary role back when the rest of its shard is updated too.",
             "Wait. If the update does not continue, look at the events of the StatefulSet."),
     WaitingToReturn(Hold.NOTHING,
-            "The pod serves as an ordinary node. It gets its worker or its primary role back when the other pods of its cluster have left. "
-                    + "A pod that another maintenance has borrowed returns to its shard when that one has ended.",
+            "The pod serves again. It gets its worker or its primary role back when no other pod of its cluster waits to stop. "
+                    + "A pod that another maintenance has borrowed returns to its shard when that maintenance has ended.",
             "Wait. The message says what goes first."),
     // refused: someone has to change something
     StaysElsewhere(Hold.NOTHING,
@@ -159,17 +160,19 @@ public enum Reason {
     UndoneByOthers(Hold.SHARD,
             "Another program, most likely the operator of the cluster, has undone a step of the maintenance twice: it has given "
                     + "the node slots again, or removed the label of its pod.",
-            "Pause that program. Then change the NodeMaintenance, for example its reason, and it continues."),
+            "Pause that program until the maintenance is over. Then change the NodeMaintenance, for example its reason, and it continues. "
+                    + "If the node was promoted because the other node of its shard failed each time, repair that node instead."),
     Scattered(Hold.SHARD,
             "All pods restarted with new addresses and lost contact.",
             "Bring back a primary that the message names as missing. Run CLUSTER MEET as the message says, for each server. With "
                     + "operator.healRestartedClusters: true in the chart, the operator does that if no primary is missing."),
     GateRefused(Hold.SHARD,
-            "A safety check failed. The message names the check, the cause and the fix.",
+            "A safety check failed. The message has the cause and the next step, and status.gates names the check.",
             "Do what the message says. The maintenance continues automatically."),
     OverridesOff(Hold.SHARD,
             "overrideGates is set, but the operator does not allow overrides.",
-            "Remove overrideGates, or set operator.overrideGates: true in the chart."),
+            "Remove overrideGates, or set operator.overrideGates: true in the chart. The policy redis-maintenance-override limits who may "
+                    + "set the field."),
     KubernetesNodeNotFound(Hold.NOTHING,
             "There is no worker with the name in nodeName.",
             "If the name is wrong, delete the NodeMaintenance and create a new one. If the worker was removed during the "
@@ -213,11 +216,14 @@ public enum Reason {
             "Name a pod of a cluster. Sentinel and single servers are not supported."),
     NodeUnreachable(Hold.SHARD,
             "The server in the pod cannot be reached.",
-            "Check the port, the NetworkPolicies and the log of the server."),
+            "Check the port, the NetworkPolicies and the log of the server. If the pod is no cluster node, give it the annotation "
+                    + "redis-maintenance.dev/ignore: \"true\"."),
     AuthenticationFailed(Hold.SHARD,
             "The server refuses the user or password, or requires one and none is configured.",
             "Correct the Secret, or name one for the connection. If a user was lost in a restart of the server, create it again and save "
-                    + "it there."),
+                    + "it there. A server keeps the password with which it was started: after a change of the Secret, give the server the "
+                    + "new password, or put the old password back. Clusters with different passwords each need their own connection "
+                    + "annotation, because spec.connection applies to all pods."),
     TlsMismatch(Hold.SHARD,
             "The operator and the server do not both use TLS, or one does not trust the certificate of the other. Or an update has "
                     + "changed tls-cluster on one server.",
@@ -255,8 +261,9 @@ public enum Reason {
                     + "repair that, and run BGSAVE."),
     InsufficientCapacity(Hold.SHARD,
             "A node has too little memory to take over a shard or slots, or to send them. The message has the numbers.",
-            "Raise maxmemory or the memory limit of the containers, or add a primary, a replica or an empty node. If the node cannot "
-                    + "take its shard back, you can also end without restoring."),
+            "Raise maxmemory or the memory limit of the containers, delete data, or add a primary, a replica or an empty node. For a "
+                    + "cache, allowKeyLoss lets keys be lost. If an update has lowered maxmemory, raising it on the updated replica keeps "
+                    + "all keys. If the node cannot take its shard back, you can also end without restoring."),
     LibrariesMissing(Hold.SHARD,
             "Slots must move, but the other primaries lack function libraries of the node. Functions do not migrate with slots.",
             "Load the library on the node that the message names (FUNCTION LOAD)."),
@@ -266,7 +273,8 @@ public enum Reason {
             "Split or delete the key. Or add a replica or an empty node, so that no slot has to move."),
     SnapshotMissing(Hold.SHARD,
             "The node is in maintenance, and its snapshot ConfigMap was deleted.",
-            "Restore the ConfigMap from a backup, name another snapshot in snapshotName, or end without restoring."),
+            "Restore the ConfigMap from a backup, name another snapshot in snapshotName, record the present state with "
+                    + "overwriteSnapshot: true, or end without restoring (mode: Off with skipShardsRestore: true)."),
     SnapshotUnusable(Hold.SHARD,
             "The snapshot cannot be read, or belongs to another node.",
             "Correct what the message names, or name another snapshot in snapshotName. If it was left by an earlier maintenance, delete "
@@ -281,8 +289,9 @@ public enum Reason {
             "Fix the causes, name another snapshot in snapshotName, or end without restoring."),
     CopyRestarts(Hold.SHARD,
             "A replica begins its full copy again and again, and never gets in sync.",
-            "Raise client-output-buffer-limit for replicas on the primary, or reduce the writes. The logs of both servers say why each "
-                    + "copy ends. The maintenance continues when the replica is in sync."),
+            "Raise client-output-buffer-limit for replicas on the primary, or reduce the writes. Other causes are repl-timeout, a replica "
+                    + "that runs out of memory, and another operator that attaches the replica again. The logs of both servers say why "
+                    + "each copy ends."),
     HandoverFailed(Hold.SHARD,
             "A replica was asked several times to take over and was not promoted.",
             "Check the logs of both servers. The operator tries again every minute."),

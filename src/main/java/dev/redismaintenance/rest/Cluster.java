@@ -35,7 +35,7 @@ record Cluster(String name, String namespace, List<String> statefulSets) {
     private static Cluster parse(String text) {
         Matcher m = ENTRY.matcher(text);
         if (!m.matches()) {
-            throw new IllegalArgumentException("redis-maintenance.rest.clusters has '" + text
+            throw new IllegalArgumentException("restApi.clusters (REDIS_MAINTENANCE_REST_CLUSTERS) has '" + text
                     + "', which is not NAME=NAMESPACE/STATEFULSET or NAME=NAMESPACE/STATEFULSET+STATEFULSET");
         }
         return new Cluster(m.group(1), m.group(2), List.of(m.group(3).split("\\+")));

@@ -176,7 +176,7 @@ class OperatorConfigTest {
                 new OperatorSettings(false, false, 0, Duration.ZERO, true, 30).waitForClients());
         Exception e = assertThrows(
                 IllegalArgumentException.class, () -> new OperatorSettings(false, false, 0, Duration.ZERO, true, -1));
-        assertTrue(e.getMessage().contains("wait-for-clients-seconds"), e.getMessage());
+        assertTrue(e.getMessage().contains("operator.waitForClientsSeconds"), e.getMessage());
     }
 
     @Test

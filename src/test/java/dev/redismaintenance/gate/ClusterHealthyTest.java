@@ -37,7 +37,7 @@ class ClusterHealthyTest {
         asking.cluster().deafen("cache-1", true);
         asking.cluster().personFailsOver("cache-3");
         asking.cluster().tick(5);
-        Says.refuses(ClusterHealthy, asking.answerOf(gate), "do not agree on the topology", "cache-1 sees", "Wait until they agree");
+        Says.refuses(ClusterHealthy, asking.answerOf(gate), "do not agree on the topology", "cache-1 sees", "compare CLUSTER NODES");
         Says.waits(ClusterHealthy, asking.begun().answerOf(gate), "do not agree on the topology");
     }
 

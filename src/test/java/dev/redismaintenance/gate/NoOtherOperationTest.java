@@ -35,7 +35,7 @@ class NoOtherOperationTest {
 
     @Test
     void who_has_not_begun_waits_for_who_has_even_for_a_later_one() {
-        Says.waits(NoOtherOperation, asking.peers(peer(true, false, true, false)).answerOf(gate), "NodeMaintenance other (pod cache-1)", "changes this cluster first");
+        Says.waits(NoOtherOperation, asking.peers(peer(true, false, true, false)).answerOf(gate), "NodeMaintenance other (pod cache-1)", "goes first");
     }
 
     @Test
@@ -69,7 +69,7 @@ class NoOtherOperationTest {
     void an_update_of_the_pods_that_is_under_way_refuses_and_says_whose_and_which() {
         Rollout rollout = new Rollout("StatefulSet cache",
                 Map.of("cache-5d9", List.of("cache-0", "cache-1"), "cache-7b4", List.of("cache-2")), List.of("cache-1"), List.of());
-        Says.refuses(NoOtherOperation, asking.updated(rollout).answerOf(gate), "StatefulSet cache", "cache-5d9 on cache-0; cache-1", "cache-7b4 on cache-2",
+        Says.refuses(NoOtherOperation, asking.updated(rollout).answerOf(gate), "StatefulSet cache", 
                 "being replaced: cache-1", "Wait until");
         Says.waits(NoOtherOperation, asking.begun().updated(rollout).answerOf(gate), "StatefulSet cache");
     }

@@ -21,7 +21,7 @@ class QuorumSafeTest {
     void three_primaries_cannot_spare_two() {
         Says.refuses(QuorumSafe, Asking.of(Topology.of(3, 1, 0)).gone("cache-0", "cache-1").answerOf(gate),
                 "only 1 of 3", "2 are needed", "cache-0", "cache-1",
-                "End the other maintenance first, or use nodeName");
+                "End the other maintenance first");
     }
 
     @Test
@@ -45,7 +45,7 @@ class QuorumSafeTest {
     void a_voter_that_is_down_still_counts_in_the_quorum() {
         Asking asking = Asking.of(Topology.of(3, 0, 0));
         asking.cluster().kill("cache-1");
-        Says.refuses(QuorumSafe, asking.gone("cache-0").answerOf(gate), "only 1 of 3", "cache-1 (down)");
+        Says.refuses(QuorumSafe, asking.gone("cache-0").answerOf(gate), "only 1 of 3", "Repair these primaries first: cache-1");
     }
 
     @Test

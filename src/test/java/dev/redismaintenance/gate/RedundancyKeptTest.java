@@ -26,7 +26,7 @@ class RedundancyKeptTest {
     void a_replica_that_lags_is_no_copy() {
         Asking asking = Asking.of(Topology.of(3, 1, 0)).gone("cache-0").touched("cache-0");
         asking.cluster().lag("cache-3", 5 << 20);
-        Says.refuses(RedundancyKept, asking.answerOf(gate), "no in-sync copy", "wait until one is in sync");
+        Says.refuses(RedundancyKept, asking.answerOf(gate), "no in-sync copy", "cache-3 is not in sync. Wait");
     }
 
     @Test
@@ -49,7 +49,7 @@ class RedundancyKeptTest {
     @Test
     void a_replica_on_the_same_machine_goes_too() {
         Topology shared = Topology.of(3, 1, 0).onMachine("worker-0", "cache-0", "cache-3");
-        Says.refuses(RedundancyKept, Asking.of(shared).gone("cache-0").touched("cache-0").answerOf(gate), "outside the workers that count as gone");
+        Says.refuses(RedundancyKept, Asking.of(shared).gone("cache-0").touched("cache-0").answerOf(gate), "because cache-0, cache-3 may stop");
     }
 
     @Test

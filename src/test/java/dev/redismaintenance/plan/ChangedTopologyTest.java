@@ -106,7 +106,7 @@ class ChangedTopologyTest {
         story.pods().delete(spare);
         story.tick(10);
         story.off().waits(Reason.WaitingForPod, "the spare node " + spare, "everything else is restored",
-                "CLUSTER FORGET " + story.cluster().id(spare).value(), "skipShardsRestore: true");
+                "CLUSTER FORGET " + story.cluster().id(spare).value());
         assertEquals(Role.PRIMARY, story.cluster().role("cache-0"));
         story.cluster().personForgets(spare);
         restored(story, spare + " is no longer a member");
@@ -132,7 +132,7 @@ class ChangedTopologyTest {
         story.pods().delete(spare);
         story.pods().recreateEmpty(spare);
         story.tick(10);
-        story.off().waits(Reason.WaitingForPod, "returned empty with another node ID", old.value());
+        story.off().waits(Reason.WaitingForPod, "CLUSTER FORGET " + old.value());
         story.maintenance().skipShardsRestore();
         story.ends(Reason.NotInMaintenance);
         assertEquals(Role.PRIMARY, story.cluster().role("cache-0"));

@@ -35,7 +35,7 @@ class MemoryStoryTest {
         Story story = Story.of(SMALL, "cache-0");
         story.cluster().memory("cache-3", 64 * MIB, 20 * MIB);
         story.maintenance().demoteNode(true);
-        story.isRefused(Reason.NoEligibleReplica, "cache-3: cannot hold the 64.0 MiB", "maxmemory is 20.0 MiB")
+        story.isRefused(Reason.NoEligibleReplica, "cache-3 cannot hold the 64.0 MiB", "maxmemory is 20.0 MiB")
                 .nothingChanged();
     }
 

@@ -102,7 +102,8 @@ public final class Story {
         Decision last = simulation.run(maintenance);
         assertTrue(kind.isInstance(last) && last.reason() == reason, "expected " + kind.getSimpleName() + " " + reason + ": " + last + "\n" + steps());
         for (String part : parts) {
-            assertTrue(last.message().contains(part), "'" + last.message() + "' does not say '" + part + "'");
+            boolean blockingGate = last.gates().stream().anyMatch(v -> v.gate().name().equals(part) && !v.isPassed());
+            assertTrue(blockingGate || last.message().contains(part), "'" + last.message() + "' does not say '" + part + "'");
         }
         return this;
     }

@@ -43,6 +43,7 @@ public final class Setting {
     public static final String TLS_REPLICATION = "tls-replication";
     /** {@code yes}: the cluster bus speaks TLS, and no plain text. */
     public static final String TLS_CLUSTER = "tls-cluster";
+    public static final String TLS_AUTH_CLIENTS = "tls-auth-clients";
     /** Unless it is {@code off}, a client certificate logs in as the user that it names; Redis 8.8 and Valkey 9.1 have it. */
     public static final String TLS_CERTIFICATE_USER = "tls-auth-clients-user";
     /** {@code yes}: one slot without owner stops the whole cluster. */
@@ -70,7 +71,7 @@ public final class Setting {
     public static final List<String> CLIENT_LIMITS = List.of("proto-max-bulk-len", "client-query-buffer-limit", "timeout");
     /** Other settings that clients notice, whichever way they differ. */
     public static final List<String> NOTICED = List.of("maxmemory-clients", REQUIRE_FULL_COVERAGE, "cluster-allow-reads-when-down",
-            "cluster-preferred-endpoint-type", "tls-auth-clients", MIN_REPLICAS_TO_WRITE);
+            "cluster-preferred-endpoint-type", TLS_AUTH_CLIENTS, MIN_REPLICAS_TO_WRITE);
 
     /** The settings that a maintenance may change. */
     public static final List<String> CHANGED = List.of(ALLOW_REPLICA_MIGRATION, HANDOVER_BYTES, PAST_MIGRATIONS);

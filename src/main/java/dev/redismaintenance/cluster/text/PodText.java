@@ -1,24 +1,40 @@
 package dev.redismaintenance.cluster.text;
 
-/**
- * Formats a message about a pod, so that the message begins with the name of the pod, and does not begin with that name
- * twice.
- */
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Formats a message about a pod, so that the message begins with the name of the pod and does not repeat the name. */
 public final class PodText {
+
+    /** The beginning that {@link #about} writes: the name, an optional remark, and a colon or a space. */
+    private static final Pattern SUBJECT = Pattern.compile("pod ([^\\s:]+)(?: \\(\\d+ of \\d+\\))?(: | )");
+
     private PodText() {}
 
     public static String about(String pod, String message) {
         return about(pod, "", message);
     }
 
-    /**
-     * Returns the message with the name of the pod in front.
-     *
-     * @param remark a text that follows the name of the pod, such as {@code " (1 of 2)"}
-     */
+    /** @param remark follows the name, such as {@code " (1 of 2)"} */
     public static String about(String pod, String remark, String message) {
         String subject = "pod " + pod;
-        boolean named = message.startsWith(subject + ":") || message.startsWith(subject + " ");
-        return subject + remark + (named ? message.substring(subject.length()) : ": " + message);
+        String named = message.startsWith(pod + " ") ? "pod " + message : message;
+        boolean hasSubject = named.startsWith(subject + ":") || named.startsWith(subject + " ");
+        return subject + remark + (hasSubject ? named.substring(subject.length()) : ": " + message);
+    }
+
+    /** Returns the pod with whose name the message begins. */
+    public static Optional<String> subject(String message) {
+        return Optional.of(SUBJECT.matcher(message)).filter(Matcher::lookingAt).map(found -> found.group(1));
+    }
+
+    /** Returns the message as the end of a sentence that has named the pod already, as in "pod cache-1 waits because". */
+    public static String continuing(String pod, String message) {
+        Matcher found = SUBJECT.matcher(message.startsWith(pod + " ") ? "pod " + message : message);
+        if (!found.lookingAt() || !found.group(1).equals(pod)) {
+            return message;
+        }
+        return found.replaceFirst(found.group(2).equals(" ") ? "it " : "");
     }
 }

@@ -157,7 +157,7 @@ public final class ViewBuilder {
             return Optional.of("joining").filter(text -> answersAt(row.address()));
         }
         return hearsay.contains(row.id()) ? Optional.empty() : Optional.of(row.role() == Role.PRIMARY
-                ? "primary of [" + row.slots() + "]"
+                ? row.slots().asRole()
                 : "replica of " + row.primary().map(this::nameOf).orElse("an unknown node"));
     }
 

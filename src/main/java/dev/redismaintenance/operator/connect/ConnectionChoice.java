@@ -153,14 +153,15 @@ public record ConnectionChoice(ConnectionSpec spec, Optional<String> source, Str
     /** What to add to the message when the connection fails: where it came from, and how to say it otherwise. */
     public String blame(ServerException.Kind kind) {
         return switch (kind) {
-            case Unreachable, AuthenticationFailed, TlsMismatch, SettingsInvalid, NotRedis -> ". The operator tried to connect " + where
-                    + ". "
-                    + source.map(who -> "The connection settings come from " + who)
-                    .orElse("No connection settings are configured. If this is wrong, or there is a password, set the "
-                            + "annotation "
-                            + PodReader.CONNECTION + " of the pods or their StatefulSet") + unread.map(u -> " (" + u + ")").orElse("");
+            case Unreachable, TlsMismatch, NotRedis -> ". The operator tried to connect " + where + origin("If that is wrong, set");
+            case AuthenticationFailed, SettingsInvalid -> origin("The connection settings belong in");
             case Sentinel, Unsupported, NotClusterMode, NotPermitted, Loading, OutOfMemory, Refused -> "";
         };
+    }
+
+    private String origin(String advice) {
+        return ". " + source.map(who -> "The connection settings come from " + who)
+                .orElse(advice + " the annotation " + PodReader.CONNECTION) + unread.map(u -> " (" + u + ")").orElse("");
     }
 
     /** What a person has to do differs by what went wrong. */

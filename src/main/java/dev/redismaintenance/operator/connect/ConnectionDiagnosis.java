@@ -45,7 +45,7 @@ public final class ConnectionDiagnosis {
         Optional<String> secret = hints.password()
                 .filter(login -> e.kind() == Kind.AuthenticationFailed)
                 .map(login -> password(login, tried));
-        return new Trouble(trouble.reason(), trouble.message() + secret.orElse(""));
+        return new Trouble(trouble.reason(), secret.map(step -> e.getMessage() + step).orElse(trouble.message()));
     }
 
     private static String mesh(int port, Optional<String> container) {
@@ -74,8 +74,7 @@ public final class ConnectionDiagnosis {
                         && auth.getPasswordKey().equals(key))
                 .isPresent()) {
             return ". The pod reads " + login.variable()
-                    + " from the same Secret, but only when its container starts. If the Secret has "
-                    + "changed since, restart the pod, or set the new password on its server";
+                    + " from the same Secret, but only when its container starts. If the Secret has changed since, set the new password on the server";
         }
         return ". The pod reads " + login.variable() + " from the Secret " + login.secret()
                 + login.key().map(k -> ", key '" + k + "'").orElse("") + ". To use it, "

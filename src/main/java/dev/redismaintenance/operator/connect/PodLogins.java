@@ -112,14 +112,13 @@ final class PodLogins {
             sentences.add(server + " requires a password");
         } else {
             sentences.add(server + " refuses the password of its pod, which reads " + String.join(", and ", tried));
-            sentences.add(
-                    "A server keeps the password with which it was started. If the Secret has changed since, set the new "
-                            + "password on the server, or put the old one back. "
-                            + "The command ACL SETUSER default '>NEW-PASSWORD' keeps the old one valid for clients");
+            
         }
         sentences.addAll(unusable.values());
-        sentences.add("To use another Secret or a user, set auth in the annotation " + PodReader.CONNECTION
-                + " of the pods or their StatefulSet");
+        sentences.add(
+                tried.isEmpty()
+                        ? "To use another Secret or a user, set auth in the annotation " + PodReader.CONNECTION
+                        : "If the Secret has changed since the server started, give the server the new password: ACL SETUSER default '>NEW-PASSWORD'");
         return Optional.of(String.join(". ", sentences));
     }
 

@@ -1,5 +1,6 @@
 package dev.redismaintenance.operator.connect;
 
+import dev.redismaintenance.cluster.text.MessageText;
 import dev.redismaintenance.kubernetes.pod.AutomaticOptIn;
 import dev.redismaintenance.kubernetes.pod.MarkText;
 import dev.redismaintenance.kubernetes.pod.PodReader;
@@ -20,7 +21,7 @@ public final class UnlistedPod {
     private static String adviceToExclude(boolean optedIn) {
         return optedIn
                 ? "If it is not a cluster node, remove the annotation " + AutomaticOptIn.ANNOTATION
-                        + " from the pod and its StatefulSet"
+                        
                 : "If it is not a cluster node, give the pod the annotation " + PodReader.IGNORE + ": \"true\"";
     }
 
@@ -28,7 +29,7 @@ public final class UnlistedPod {
      * Explains the pod when no cluster of the namespace can be read. The connection settings are then the likely cause.
      */
     public static Trouble alone(Trouble cause, boolean optedIn) {
-        return new Trouble(cause.reason(), cause.message() + ". No known cluster lists this pod. " + adviceToExclude(optedIn));
+        return new Trouble(cause.reason(), MessageText.followedBy(cause.message(), adviceToExclude(optedIn)));
     }
 
     /**
@@ -41,11 +42,8 @@ public final class UnlistedPod {
         }
         return new Trouble(
                 cause.reason(),
-                "no known cluster lists this pod, and its server requires a password that the operator does not have. "
-                        + adviceToExclude(optedIn)
-                        + ". If it belongs to another cluster, name the Secret of each cluster in the annotation "
-                        + PodReader.CONNECTION
-                        + " of its pods or StatefulSet, because spec.connection applies to all pods");
+                "its server requires an unknown password, and no known cluster lists this pod. "
+                        + adviceToExclude(optedIn) + ". Otherwise name its Secret in the annotation " + PodReader.CONNECTION);
     }
 
     /**
@@ -64,12 +62,14 @@ public final class UnlistedPod {
      * Explains a pod whose server is down. The operator cannot find out whether the pod's volume holds data, so the
      * message asks the user to decide.
      */
-    public static Trouble stopped(Trouble cause, String namespace, String pod) {
+    public static Trouble stopped(Trouble cause, String namespace, String pod, boolean held) {
+        String target = pod + " -n " + namespace;
+        String wayOut = held
+                ? ". If the volume has no data that you need, let the pod go: kubectl label pod " + target + " " + MarkText.DRAINABLE + "=true"
+                : "; this shows the cause: kubectl describe pod " + target;
         return new Trouble(
                 cause.reason(),
-                "its server is down, and its volume may hold the last copy of a shard. Bring the server back. If the volume has no "
-                        + "data that you need, let the pod go: kubectl label pod " + pod + " -n " + namespace + " "
-                        + MarkText.DRAINABLE + "=true . The operator found that " + cause.message());
+                "its server has crashed or does not start, and its volume may hold the last copy of a shard. Bring the server back" + wayOut);
     }
 
     public static Trouble notIgnored(Trouble cause) {

@@ -3,21 +3,26 @@ package dev.redismaintenance.operator.drains;
 import dev.redismaintenance.api.Condition;
 import dev.redismaintenance.api.ConditionType;
 import dev.redismaintenance.api.NodeMaintenance;
+import dev.redismaintenance.cluster.text.MessageText;
+import dev.redismaintenance.cluster.text.PodText;
 import dev.redismaintenance.operator.resource.ConditionList;
-import dev.redismaintenance.operator.resource.ProgressReader;
 import dev.redismaintenance.operator.resource.Reported;
 import dev.redismaintenance.plan.Reason;
 import java.util.Optional;
+import java.util.Set;
 
 /**
- * Writes the text that says why a pod is held and what to do. The text completes the sentence "pod cache-1 waits
- * because".
+ * Says why a pod is held and what to do, as the end of the sentence "pod cache-1 waits because".
  *
- * <p>{@code kubectl drain} prints the text every five seconds, after about 140 characters of its own. A wait that ends
- * by itself therefore gets a fixed, short text. For any other wait, the text quotes the status of the maintenance,
- * which says what to do.
+ * <p>{@code kubectl drain} prints this text every five seconds, behind about 140 characters of its own. So a wait that
+ * ends by itself gets a fixed, short text. A pod that needs a person gets the cause and the next step. A pod that only
+ * waits behind another pod gets the name of that pod, and the command that shows more.
  */
 final class HoldCause {
+
+    /** These waits end by themselves only while all servers run. */
+    private static final Set<Reason> WAITS_FOR_SERVERS =
+            Set.of(Reason.WaitingForReplica, Reason.WaitingForTurn, Reason.WaitingForPod);
 
     private HoldCause() {}
 
@@ -26,50 +31,52 @@ final class HoldCause {
     }
 
     /**
-     * Returns the text for a pod that waits for this maintenance.
-     *
-     * @param serverDown whether another server of the cluster has crashed. A wait for other servers may then not end by
-     *     itself
+     * @param maintenance the maintenance of the pod, or of its worker
+     * @param serverDown whether another server of the cluster has crashed
      */
-    static String of(NodeMaintenance m, boolean serverDown) {
-        String name = m.getMetadata().getName();
-
-        Optional<Condition> ready = ConditionList.find(m, ConditionType.Ready);
+    static String of(String pod, NodeMaintenance maintenance, boolean serverDown) {
+        Optional<Condition> ready = ConditionList.find(maintenance, ConditionType.Ready);
         if (ready.isEmpty()) {
-            return starting(m.getMetadata().getNamespace());
+            return starting(maintenance.getMetadata().getNamespace());
         }
-        if (ConditionList.find(m, ConditionType.Stalled).isPresent()) {
-            return "NodeMaintenance " + name + " is stalled (" + ready.get().getReason() + "): "
-                    + ready.get().getMessage();
-        }
-        return Reported.reason(m)
+        String message = ready.get().getMessage();
+        // A worker reports the cause of only one of its pods.
+        Optional<String> otherPod = PodText.subject(message)
+                .filter(subject -> maintenance.getSpec().getPodName() == null && !subject.equals(pod));
+        return normalWait(maintenance, serverDown)
+                .or(() -> otherPod.map(other -> stuckAhead(other, maintenance)))
+                .orElseGet(() -> MessageText.withReason(
+                        PodText.continuing(pod, message), ready.get().getReason()));
+    }
+
+    /** Returns the text for a pod that waits for its turn behind the maintenance of another pod. */
+    static String behind(NodeMaintenance first, boolean serverDown) {
+        return normalWait(first, serverDown)
+                .orElseGet(() -> stuckAhead(first.getSpec().getPodName(), first));
+    }
+
+    private static String stuckAhead(String pod, NodeMaintenance maintenance) {
+        String reason =
+                Reported.reason(maintenance).map(known -> " (" + known + ")").orElse("");
+        return "the maintenance of pod " + pod + " goes first, and is stuck" + reason + ". For the next step, see "
+                + describe(maintenance);
+    }
+
+    private static Optional<String> normalWait(NodeMaintenance maintenance, boolean serverDown) {
+        return Reported.reason(maintenance)
                 .filter(reason ->
-                        !(serverDown && (reason == Reason.WaitingForReplica || reason == Reason.WaitingForTurn)))
+                        ConditionList.find(maintenance, ConditionType.Stalled).isEmpty())
+                .filter(reason -> !(serverDown && WAITS_FOR_SERVERS.contains(reason)))
                 .flatMap(HoldCause::normalWait)
-                .map(why -> why + ". Wait, or see " + describe(m))
-                .orElse("NodeMaintenance " + name + " reports " + ready.get().getReason() + ": "
-                        + ready.get().getMessage());
+                .map(why -> why + ". Wait, or see " + describe(maintenance));
     }
 
-    /**
-     * Returns the text for a pod whose own maintenance waits behind the maintenance {@code first}. The cause comes from
-     * {@code first}. If that wait may not end by itself, the text also points to the pod's own maintenance, whose
-     * status may offer another solution.
-     */
-    static String behind(NodeMaintenance first, NodeMaintenance own, boolean serverDown) {
-        String cause = of(first, serverDown);
-        return serverDown || ProgressReader.of(first).stalled() ? cause + ". See also " + describe(own) : cause;
+    private static String describe(NodeMaintenance maintenance) {
+        return "kubectl describe rnm " + maintenance.getMetadata().getName() + " -n "
+                + maintenance.getMetadata().getNamespace();
     }
 
-    private static String describe(NodeMaintenance m) {
-        return "kubectl describe rnm " + m.getMetadata().getName() + " -n "
-                + m.getMetadata().getNamespace();
-    }
-
-    /**
-     * Returns the short text for a wait that ends by itself. Returns empty if the reason shows a failure, or needs the
-     * decision of a person.
-     */
+    /** Returns empty for a reason that shows a failure, or that needs the decision of a person. */
     private static Optional<String> normalWait(Reason reason) {
         return Optional.ofNullable(
                 switch (reason) {
@@ -79,6 +86,8 @@ final class HoldCause {
                     case MovingSlots -> "slots are moving to other primaries";
                     case MovingReplicaDuty -> "a spare node is replacing a replica";
                     case WaitingForReplica -> "a replica is not in sync yet";
+                    case WaitingForPod -> "a server of its cluster is not ready yet";
+                    case WaitingForMember, TakingItsPlace, Reuniting -> "a server is joining the cluster again";
                     case WaitingForViews, ReportingAddress -> "the nodes do not agree on the topology yet";
                     case WaitingForTurn -> "another change of its cluster goes first";
                     case WaitingForClients -> "clients still send commands to a former primary";

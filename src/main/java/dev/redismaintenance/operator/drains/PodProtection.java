@@ -83,7 +83,7 @@ public record PodProtection(
             return waits(disruption, "the operator cannot check whether it may go: " + e.getMessage());
         } catch (RuntimeException e) {
             LOG.error("the webhook cannot check pod {}/{}, so it refuses", disruption.namespace(), disruption.pod(), e);
-            return waits(disruption, "the operator met an error of its own. Its log has more");
+            return waits(disruption, "the operator had an internal error. See its log");
         }
     }
 
@@ -107,7 +107,7 @@ public record PodProtection(
         if (objection.isPresent()) {
             record(disruption, pod);
             return AdmissionResponse.waits(
-                    pod.name(), "its release is not confirmed: " + objection.get(), retries(disruption));
+                    pod.name(), "the last check has found that " + objection.get(), retries(disruption));
         }
         Instant now = clock.instant();
         if (evicts

@@ -251,8 +251,8 @@ final class RequestedDrains {
             Optional<String> cause = maintenanceOf(one)
                     .map(m -> mostTelling(m, one.pod()))
                     .map(m -> awaited(m, one.pod())
-                            .map(other -> HoldCause.behind(byName.get(other.name()), byName.get(m.name()), serverDown))
-                            .orElseGet(() -> HoldCause.of(byName.get(m.name()), serverDown)));
+                            .map(other -> HoldCause.behind(byName.get(other.name()), serverDown))
+                            .orElseGet(() -> HoldCause.of(one.pod().name(), byName.get(m.name()), serverDown)));
             if (one.target() instanceof DrainTarget.Worker worker
                     && declined.contains(worker.name())
                     && cause.isEmpty()) {

@@ -2,6 +2,7 @@ package dev.redismaintenance.operator.loop;
 
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.text.MessageText;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.operator.observe.BudgetSurvey;
@@ -44,7 +45,7 @@ record BudgetWait(Kubernetes kubernetes) {
             Optional<DrainForecast> held = refused.isEmpty()
                     ? Optional.empty()
                     : new BudgetSurvey(kubernetes, r.namespace().name(), !noWebhook).of(name, refused);
-            return held.map(why -> decision.saying(decision.message() + ". The drain waits, because " + why.message()))
+            return held.map(why -> decision.saying(MessageText.withNextStep(decision.message(), "The drain waits, because " + why.message())))
                     .orElse(decision);
         } catch (KubernetesException e) {
             LOG.debug("the budgets of worker {} are not known: {}", name, e.getMessage());

@@ -1,5 +1,6 @@
 package dev.redismaintenance.operator.loop;
 
+import dev.redismaintenance.cluster.text.MessageText;
 import dev.redismaintenance.kubernetes.ManagingOperator;
 import dev.redismaintenance.operator.observe.LiveSnapshot;
 import dev.redismaintenance.operator.observe.Observation;
@@ -155,9 +156,9 @@ final class PodDecider {
         if (reverted.slots()) {
             boolean promoted = Promotion.since(situation, request).isPresent();
             return Optional.of(refusal(
-                    "was given slots again twice after they had moved away",
+                    "got slots back twice",
                     promoted
-                            ? ". If it was promoted because the other node of its shard failed each time, repair that node instead"
+                            ? ", unless the other node of its shard keeps failing"
                             : ""));
         }
         return reverted.label() ? Optional.of(refusal("lost its maintenance label twice", "")) : Optional.empty();
@@ -168,10 +169,8 @@ final class PodDecider {
         String how = manager.map(ManagingOperator::howToPause).orElse(ManagingOperator.ANY_PAUSE);
         return Decisions.refuse(
                 Reason.UndoneByOthers,
-                "pod " + asked.pod() + " " + what + ", most likely by " + who
-                        + ". Pause that operator until this maintenance is over, " + how
-                        + " . Then change this NodeMaintenance, for example with reason: paused, and it continues"
-                        + otherCause);
+                MessageText.followedBy("pod " + asked.pod() + " " + what + ", most likely by " + who + otherCause + ". Pause that operator, " + how,
+ "To continue, change this NodeMaintenance, for example with reason: paused"));
     }
 
     /**
@@ -200,8 +199,7 @@ final class PodDecider {
         String byHand = Reunion.byHand(situation);
         return new Decision.Refuse(
                 Reason.Scattered,
-                planned.message() + ". This operator may not do that "
-                        + "(redis-maintenance.heal-restarted-clusters=true allows it). Do it by hand"
+                "the servers returned with new addresses and lost contact. Set operator.healRestartedClusters=true in the operator's chart, or connect them by hand"
                         + (byHand.isEmpty() ? "" : ": " + byHand),
                 planned.gates());
     }

@@ -20,8 +20,7 @@ final class Supported {
         }
         if (!spec.getOverrideGates().isEmpty() && !overrides) {
             return Optional.of(new Trouble(Reason.OverridesOff, "overrideGates is set, but this operator does not allow overrides. Remove "
-                    + "it, and do what the message of the failed check says. Or ask your administrator to install the policy "
-                    + "redis-maintenance-override, which limits who may set it, and to set redis-maintenance.override-gates=true"));
+                    + "the field, or ask your administrator to set operator.overrideGates=true in the operator's chart"));
         }
         if (spec.getOverrideGates().contains(GateName.CapacityAvailable.name())) {
             return Optional.of(new Trouble(Reason.InsufficientCapacity, "overrideGates names CapacityAvailable, which cannot be "

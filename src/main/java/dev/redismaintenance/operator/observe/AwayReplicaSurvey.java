@@ -261,7 +261,7 @@ record AwayReplicaSurvey(
                         replica.id(),
                         pending.get().name(),
                         "is pending until worker " + worker + " is back",
-                        "When that worker is ready: kubectl uncordon " + ShellText.quote(worker) + " ",
+                        "When that worker is ready: kubectl uncordon " + ShellText.quote(worker),
                         false));
     }
 

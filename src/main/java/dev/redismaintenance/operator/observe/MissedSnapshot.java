@@ -24,7 +24,7 @@ final class MissedSnapshot {
         return missed ? Optional.of(new Trouble(Reason.SnapshotMissing, "the snapshot " + name.get()
                 + " of this maintenance no longer exists, nor does the maintenance label of pod "
                 + self.pod() + ". Create the snapshot again, or " + (self.wants()
-                ? "set overwriteSnapshot: true to record the present state instead, or mode: Off with skipShardsRestore: true"
+                ? "set overwriteSnapshot: true to record the present state instead"
                 : "name another one in snapshotName, or set skipShardsRestore: true"))) : Optional.empty();
     }
 

@@ -136,9 +136,7 @@ public final class PendingPods {
                         pod,
                         new Trouble(
                                 Reason.NodeUnreachable,
-                                "it does not answer, and it may be a node that the cluster misses. "
-                                        + "Wait until a replica has taken over, or bring its server back; this shows the cause: "
-                                        + "kubectl describe pod " + pod + " -n " + e.namespace()));
+                                "it does not answer, and it may be a node that the cluster misses. Bring its server back; this shows the cause: kubectl describe pod " + pod + " -n " + e.namespace()));
             }
         }
         return rehearse(e, looks, ignored, troubles);

@@ -205,9 +205,9 @@ public final class PodClassifier {
             if (troubles.containsKey(a.pod().name()) && !ofKnownCluster(a.pod(), all)) {
                 unlisted(resource, a, all, found);
             }
-            if (a.stopped() && resource.requestedBy().isPresent()) {
-                String namespace = resource.namespace();
-                troubles.computeIfPresent(a.pod().name(), (pod, trouble) -> UnlistedPod.stopped(trouble, namespace, pod));
+            if (a.stopped()) {
+                boolean held = resource.requestedBy().isPresent();
+                troubles.computeIfPresent(a.pod().name(), (pod, trouble) -> UnlistedPod.stopped(trouble, resource.namespace(), pod, held));
             }
         }
         return found;
@@ -287,9 +287,7 @@ public final class PodClassifier {
             } else if (a.hasNothingToLose()) {
                 found.ignored().add(pod);
             } else if (blind || !judged && reticent.stream().anyMatch(r -> mayShareCluster(a, r, complete))) {
-                String cause = blind ? "no cluster node of the namespace answers"
-                        : "servers of other pods do not answer all questions either";
-                String why = "it does not answer, and the operator cannot determine whether it is a cluster node: " + cause;
+                String why = "it does not answer, and " + (blind ? "no cluster node of the namespace answers either" : "may be a cluster node");
                 found.unreachable(pod, why + refusalOfAlike(a.pod(), all).orElse(a.blame()));
             } else if (!judged && ofSilentCluster(a, all, isProtected(resource, a.pod()))) {
                 found.unreachable(pod, "it does not answer, nor do other pods like it, so they may form a cluster" + a.blame());

@@ -2,6 +2,7 @@ package dev.redismaintenance.operator.report;
 
 import dev.redismaintenance.api.ConditionStatus;
 import dev.redismaintenance.api.ConditionType;
+import dev.redismaintenance.cluster.text.MessageText;
 import dev.redismaintenance.operator.observe.WorkerObservation;
 import dev.redismaintenance.operator.resource.ConditionList;
 import dev.redismaintenance.operator.resource.Finding;
@@ -33,7 +34,8 @@ record Remark(Finding kind, String sentence) {
             Finding worst = worstFirst.get(0).kind();
             ConditionStatus status =
                     worst == Finding.ClientsNotChecked ? ConditionStatus.Unknown : ConditionStatus.True;
-            Stream<String> sentences = worstFirst.stream().map(Remark::sentence).distinct();
+            // The pods of a worker often report the same risk, each among other sentences.
+            Stream<String> sentences = worstFirst.stream().flatMap(remark -> MessageText.sentences(remark.sentence())).distinct();
             conditions.add(type, status, worst, sentences.limit(MOST_SENTENCES).collect(Collectors.joining(". ")));
         }
     }

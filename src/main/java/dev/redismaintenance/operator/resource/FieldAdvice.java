@@ -1,5 +1,6 @@
 package dev.redismaintenance.operator.resource;
 
+import dev.redismaintenance.cluster.text.MessageText;
 import dev.redismaintenance.cluster.text.ShellText;
 import dev.redismaintenance.plan.Decision;
 import java.util.regex.Matcher;
@@ -38,7 +39,7 @@ public final class FieldAdvice {
             return message;
         }
         String value = field.group(2).matches("true|false") ? field.group(2) : "\"" + field.group(2) + "\"";
-        return message + ". To set " + field.group(1) + " while the pod is held: "
-                + ShellText.patch(namespace, "rnm", name, "{\"" + field.group(1) + "\":" + value + "}");
+        String patch = ShellText.patch(namespace, "rnm", name, "{\"" + field.group(1) + "\":" + value + "}");
+        return MessageText.followedBy(message, "To set " + field.group(1) + ", run: " + patch);
     }
 }

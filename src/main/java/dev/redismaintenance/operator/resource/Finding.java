@@ -66,8 +66,9 @@ public enum Finding {
     // Restored
     AsRecorded("The cluster was read again, and everything is as recorded in the snapshot."),
     WithDifferences(
-            "The node is restored. Changes that others made meanwhile were kept, and so were the settings of servers that do not answer.",
-            "Check the listed differences. Nothing else is changed automatically."),
+            "The node is restored, but the cluster differs from the snapshot.",
+            "Check the listed differences. The operator keeps what others have changed, and the settings of servers that do not answer. "
+                    + "Nothing else is changed automatically."),
     LeftInPlace(
             "The shards stay where they are, because skipShardsRestore is set.",
             "To restore the roles, run CLUSTER FAILOVER on each former primary that is a replica now. The event lists them."),

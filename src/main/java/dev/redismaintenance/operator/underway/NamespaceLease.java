@@ -56,7 +56,7 @@ public final class NamespaceLease {
         /** @param process name of this process, where it has one that tells something, such as its pod's */
         public static Candidate named(String process, Duration duration, LongSupplier nanos) {
             if (duration.compareTo(Duration.ofSeconds(1)) < 0) {
-                throw new IllegalArgumentException("redis-maintenance.lease-duration is " + duration
+                throw new IllegalArgumentException("operator.leaseDuration (REDIS_MAINTENANCE_LEASE_DURATION) is " + duration
                         + ": at least 1s is needed, 15s is usual");
             }
             return new Candidate(OURS + process + "_" + UUID.randomUUID().toString().substring(0, 8), duration, nanos);

@@ -4,6 +4,7 @@ import static dev.redismaintenance.plan.machine.EvictionPolicy.DRAIN_TIME;
 import static dev.redismaintenance.plan.machine.EvictionPolicy.START_TIMEOUT;
 
 import dev.redismaintenance.cluster.pod.Cordon;
+import dev.redismaintenance.cluster.text.PodText;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Decisions;
 import dev.redismaintenance.plan.EvictionRecord;
@@ -78,9 +79,8 @@ public final class EvictionPlanner {
             return Decisions.wait(
                     Reason.EvictingPods,
                     p.away()
-                            ? "pod " + p.pod()
-                                    + " is evicted for its return when no other pod of its cluster is to leave"
-                            : "pod " + p.pod() + " is not evicted yet: " + p.message());
+                            ? "pod " + p.pod() + " moves back when no other pod of its cluster waits for an eviction"
+                            : "pod " + p.pod() + " is not evicted yet: " + PodText.continuing(p.pod(), p.message()));
         }
         if (p.awaitsBudget()) {
             return Decisions.wait(Reason.BudgetRefuses, p.message());
@@ -271,7 +271,7 @@ public final class EvictionPlanner {
                     Reason.LeavingNodes,
                     "pod " + p.pod() + " returns to service where it is: " + p.message()));
         }
-        return evict(p, Purpose.RETURN, "it can return to worker " + s.kubernetesNode() + "; it ran there before");
+        return evict(p, Purpose.RETURN, "it can move back to worker " + s.kubernetesNode());
     }
 
     /**
@@ -284,7 +284,7 @@ public final class EvictionPlanner {
                 .map(pod -> Decisions.act(
                         new Step.EndPod(pod.pod()),
                         Reason.EvictingPods,
-                        "pod " + pod.pod() + " has left worker " + s.kubernetesNode() + ", which it only visited"));
+                        "pod " + pod.pod() + " has left worker " + s.kubernetesNode() + ", which is not its original worker"));
     }
 
     private Optional<Decision> evict(WorkerPod p, Purpose purpose, String why) {

@@ -361,7 +361,7 @@ public final class WorkerPlanner {
         String told = PodText.about(stop.get().pod(), end.message());
         if (end instanceof Decision.Refuse) {
             return Optional.of(new Decision.Refuse(
-                    end.reason(), told + (s.begun() || s.ours() ? "" : "; nothing was changed"), end.gates()));
+                    end.reason(), told + (s.begun() || s.ours() || s.automatic() ? "" : "; nothing was changed"), end.gates()));
         }
         boolean atOnce = rehearsal.steps().isEmpty() && cluster.parts().size() == 1;
         return counting(stop.get())
@@ -513,14 +513,19 @@ public final class WorkerPlanner {
                 : "someone has uncordoned it or registered it again, so new pods can start there. To prevent that, cordon it by hand";
         String open = cordon.unschedulable() ? cordoned : schedulable;
         String nodes = s.parts().isEmpty()
-                ? "no cluster node of this namespace runs on worker " + s.kubernetesNode()
+                ? "no " + kindOfPods() + "cluster node of this namespace runs on worker " + s.kubernetesNode()
                 : "worker " + s.kubernetesNode() + " may be serviced: " + whereabouts();
         return new Decision.Done(
                 Reason.InMaintenance,
                 nodes + "; " + open + unowned() + ignored()
-                        + (s.automatic() ? "; pods that do not ask for automatic maintenance were not checked" : "")
+                        
                         + stalledElsewhere(),
                 List.of());
+    }
+
+    /** An automatic maintenance looks only at the pods that have opted in, so its message speaks only for those pods. */
+    private String kindOfPods() {
+        return s.automatic() ? "protected " : "";
     }
 
     private String whereabouts() {
@@ -529,7 +534,7 @@ public final class WorkerPlanner {
                         WorkerPod::away, Collectors.mapping(WorkerPod::pod, Collectors.toList())));
         return Stream.of(false, true)
                 .filter(away -> !byAway.get(away).isEmpty())
-                .map(away -> pods(byAway.get(away)) + (away ? " elsewhere" : " in maintenance"))
+                .map(away -> pods(kindOfPods(), byAway.get(away)) + (away ? " elsewhere" : " in maintenance"))
                 .collect(Collectors.joining(", and "));
     }
 
@@ -541,8 +546,7 @@ public final class WorkerPlanner {
         return s.parts().stream()
                 .filter(p -> p.stage() == Stage.STALLED)
                 .findFirst()
-                .map(p -> ". The maintenance of a pod that has left it is stalled: "
-                        + PodText.about(p.pod(), p.message()))
+                .map(p -> ". The maintenance of pod " + p.pod() + " is stalled, although the pod has left: " + PodText.continuing(p.pod(), p.message()))
                 .orElse("");
     }
 
@@ -605,10 +609,18 @@ public final class WorkerPlanner {
     }
 
     private static String counted(List<String> names) {
-        return (names.size() == 1 ? "pod " : names.size() + " pods ") + String.join(", ", names);
+        return counted("", names);
+    }
+
+    private static String counted(String kind, List<String> names) {
+        return (names.size() == 1 ? kind + "pod " : names.size() + " " + kind + "pods ") + Plural.some(names, NAMED);
     }
 
     private static String pods(List<String> names) {
-        return counted(names) + (names.size() == 1 ? " is" : " are");
+        return pods("", names);
+    }
+
+    private static String pods(String kind, List<String> names) {
+        return counted(kind, names) + (names.size() == 1 ? " is" : " are");
     }
 }

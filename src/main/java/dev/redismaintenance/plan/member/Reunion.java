@@ -6,6 +6,7 @@ import dev.redismaintenance.cluster.SlotRanges;
 import dev.redismaintenance.cluster.node.NodeReport;
 import dev.redismaintenance.cluster.node.NodeRow;
 import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.text.Plural;
 import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.cluster.view.Position;
 import dev.redismaintenance.plan.Decision;
@@ -124,8 +125,7 @@ public final class Reunion {
         if (groups.size() < 2) {
             return attach();
         }
-        String what = "the servers returned with new addresses and lost contact with each other: "
-                + groups.stream().map(this::names).collect(Collectors.joining(" | "));
+        String what = "the servers returned with new addresses and lost contact";
         Optional<Member> first = hub(groups);
         List<Member> silent = s.view().voters().filter(m -> members.contains(m.id()) && !here.contains(m) || !m.reachable() || m.isolated()
                 || m.report().filter(NodeReport::loading).isPresent()).filter(m -> !isReplaced(m)).toList();
@@ -146,16 +146,15 @@ public final class Reunion {
     private Decision await(List<Member> silent, String what) {
         String meetings = byHand(s);
         String byHand = meetings.isEmpty() ? "" : " connect the others by hand: " + meetings
-                + ". If no replica is elected then, run CLUSTER FAILOVER FORCE on one of that shard";
+                + ". If no replica is elected then, run CLUSTER FAILOVER FORCE on one";
         List<String> lost = silent.stream().flatMap(m -> podWithAnotherId(m).stream()).sorted().toList();
         if (!lost.isEmpty()) {
-            return Decisions.refuse(Reason.Scattered, "the servers returned with new addresses and lost contact, and these primaries "
-                    + "have lost their disks: " + String.join(", ", lost) + ". A replica may have older data. Restore their files"
+            return Decisions.refuse(Reason.Scattered, "the servers have lost contact, and these primaries have lost their disks: "
+                    + Plural.some(lost) + ". A replica may have older data. Restore their files"
                     + (byHand.isEmpty() ? "" : ", or" + byHand));
         }
-        return Decisions.wait(Reason.Scattered, what + ". They are only connected again when all primaries answer and "
-                + "have loaded their data: otherwise a replica with older data could take over. Missing: "
-                + (silent.isEmpty() ? "all primaries" : silent.stream().map(Member::name).collect(Collectors.joining(", ")))
+        return Decisions.wait(Reason.Scattered, what + ". They are connected again when all primaries answer, so that no older replica "
+                + "takes over. Missing: " + (silent.isEmpty() ? "all primaries" : Plural.some(silent.stream().map(Member::name).toList()))
                 + (byHand.isEmpty() ? "" : ". If a primary will not return," + byHand));
     }
 

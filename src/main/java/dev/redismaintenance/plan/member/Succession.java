@@ -50,7 +50,7 @@ public final class Succession {
         String podName = s.pod().map(PodFacts::name).orElse(requested);
         NodeId old = recorded.placement().node();
         NodeId now = s.node().orElseThrow();
-        String differs = "the server in pod " + podName + " has the node ID " + now.brief() + ", and the snapshot has " + old.brief();
+        String differs = "pod " + podName + " has the node ID " + now.brief() + " instead of " + old.brief();
         Optional<String> unreadable = Membership.cause(s);
         if (unreadable.isPresent()) {
             return Decisions.refuse(Reason.IdentityLost, differs + ", and no other node of the cluster answers" + unreadable.get());
@@ -78,9 +78,8 @@ public final class Succession {
                 .max(Comparator.comparing(m -> m.report().orElseThrow().replication().offset()));
         if (unelected.isPresent()) {
             // a replica that has restarted since its last contact with the primary never stands for election (clusterHandleSlaveFailover)
-            return Decisions.wait(Reason.IdentityLost, differs + ". It lost its disk, and takes the place of the old ID when a replica has "
-                    + "taken over its slots. If none is elected, restore its files. To accept the data of a replica instead, which may be "
-                    + "older, run CLUSTER FAILOVER FORCE on " + unelected.get().name());
+            return Decisions.wait(Reason.IdentityLost, differs + ". It lost its disk, so a replica has to take over its slots. "
+                    + "If none is elected, restore its files, or accept the older data of a replica with CLUSTER FAILOVER FORCE on " + unelected.get().name());
         }
         Optional<String> alive = alive(old);
         return alive.isPresent() ? Decisions.wait(Reason.IdentityLost, differs + ". It lost its disk, and takes the place of the old ID "
@@ -133,7 +132,7 @@ public final class Succession {
     }
 
     private String standing(Member m) {
-        return m.role() == Role.PRIMARY ? "primary of [" + m.slots() + "]"
+        return m.role() == Role.PRIMARY ? m.slots().asRole()
                 : "replica of " + m.primary().map(s.view()::nameOf).orElse("an unknown node");
     }
 

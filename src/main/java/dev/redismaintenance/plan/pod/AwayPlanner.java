@@ -56,12 +56,12 @@ public final class AwayPlanner {
     /** Returns the decision for a pod on which nothing is to be done. */
     public static Decision rest(Situation s, Request request) {
         String message = "pod " + request.podName() + " has left worker "
-                + s.subject().machine().orElseThrow() + ", and is an ordinary node";
+                + s.subject().machine().orElseThrow() + ", and serves elsewhere";
         // the other maintenances wait until this pod is ready, so the message names an unready pod as the cause
         boolean ready = s.pod().filter(pod -> pod.ready() && !pod.terminating()).isPresent();
         String first = s.goesBeforeReturn()
                 .filter(peer -> s.subject().presence() == Presence.GOING_HOME)
-                .map(peer -> ready ? ". It returns after " + peer.request() : ". It is not ready yet")
+                .map(peer -> ready ? ". It moves back after " + peer.request() : ". It is not ready yet")
                 .orElse("");
         return new Decision.Done(Reason.InMaintenance, message + first, List.of());
     }

@@ -2,6 +2,7 @@ package dev.redismaintenance.plan.pod;
 
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.text.MessageText;
 import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.Loan;
 import dev.redismaintenance.cluster.view.Member;
@@ -272,7 +273,7 @@ final class DemotionPlanner {
                         : Optional.empty();
         return why.<Decision>map(w -> new Decision.Refuse(
                         slots.reason(),
-                        w + ". The slots cannot move either: " + slots.message() + standIn.passedOver(),
+                        MessageText.cause(w) + ", and the slots cannot move either: " + slots.message() + standIn.passedOver(),
                         slots.gates()))
                 .orElse(slots);
     }
@@ -348,7 +349,6 @@ final class DemotionPlanner {
                         .or(() -> Backlog.doesNotFit(target, s.rights().keyLoss()))
                         .map(why -> " (" + target.name() + " " + why + ")")
                         .orElse("")
-                + ". Add a replica or an empty node on another worker, wait until one is available, or remove "
-                + "demoteNode so that the slots may move" + standIn.passedOver();
+                + ". Add a replica or an empty node on another worker" + standIn.passedOver();
     }
 }

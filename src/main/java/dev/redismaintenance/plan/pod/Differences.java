@@ -98,7 +98,7 @@ public final class Differences {
     }
 
     private static String text(Role role, Optional<NodeId> primary, SlotRanges slots, ClusterView view) {
-        return role == Role.PRIMARY ? "primary of [" + slots + "]"
+        return role == Role.PRIMARY ? slots.asRole()
                 : "replica of " + primary.map(p -> view.member(p).map(Member::name).orElse(p.brief())).orElse("an unknown node");
     }
 }

@@ -107,15 +107,14 @@ public final class EnterPlanner {
         }
         if (s.subject().recordedByOthers() && s.rejoiningOnPod().isPresent()) {
             return s.rejoiningOnPod().map(p -> Decisions.wait(Reason.WaitingForTurn,
-                    "waiting for NodeMaintenance " + p.name() + ", which is still at work on pod " + request.podName()));
+                    p.goesFirst() + ", because it is still restoring this pod"));
         }
         Optional<Mark> unrecorded = s.mark().filter(m -> s.recorded().isEmpty() && !s.subject().recordedByOthers())
                 .filter(m -> !m.snapshot().isEmpty() && !request.overwriteSnapshot());
         if (unrecorded.isPresent()) {
             return unrecorded.map(m -> Decisions.refuse(Reason.SnapshotMissing, "pod " + request.podName()
                     + " is in maintenance, but its snapshot " + m.snapshot()
-                    + " no longer exists. Create it again, set overwriteSnapshot: true to record the present state instead, or mode: Off "
-                    + "with skipShardsRestore: true"));
+                    + " no longer exists. Restore it from a backup, or set overwriteSnapshot: true to record the present state"));
         }
         if (s.trouble().isPresent()) {
             return DownMember.admit(s, s.trouble().get());
@@ -208,8 +207,7 @@ public final class EnterPlanner {
     }
 
     private Optional<Decision> unreadable() {
-        return s.trouble().filter(cause -> s.view().blind()).map(cause -> Decisions.refuse(cause.reason(), cause.message()
-                + ". No server of the cluster can be read, so the operator cannot tell whether the worker may be shut down"));
+        return s.trouble().filter(cause -> s.view().blind()).map(cause -> Decisions.refuse(cause.reason(), "the worker must not be shut down, because no server of the cluster can be read: " + cause.message()));
     }
 
     private Optional<Decision> stopMoves() {
@@ -315,7 +313,7 @@ public final class EnterPlanner {
                     + " owns no slot, but its worker must not be shut down yet: " + d.message(), verdicts))
                     .orElseGet(() -> released(node, safety, verdicts));
             case MOVE -> blocked.orElseGet(() -> new Decision.Wait(Reason.WaitingForRelease, "pod " + request.podName()
-                    + " owns no slot and its shard has another copy; it may be stopped, or move to another worker", verdicts));
+                    + " may stop now, because it owns no slot and its shard has another copy", verdicts));
         };
     }
 

@@ -4,6 +4,7 @@ import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.node.Setting;
 import dev.redismaintenance.cluster.pod.LeaveRequest;
 import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.text.MessageText;
 import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.plan.AutomaticRequest;
 import dev.redismaintenance.plan.CliCommand;
@@ -62,27 +63,24 @@ final class HoldAdvice {
     private Decision addTo(Decision decision) {
         if (decision instanceof Decision.Refuse) {
             boolean namesRepair = NAMES_REPAIR.contains(decision.reason());
-            String advice = sentences(
-                    repair(!namesRepair).or(() -> brokenLink().filter(cause -> !namesRepair)),
-                    unusedSpare(decision.reason()),
-                    withoutSuccessor(decision.reason()).or(this::cost));
-            return new Decision.Refuse(decision.reason(), decision.message() + advice, decision.gates());
+            Optional<String> step = withoutSuccessor(decision.reason())
+                    .or(() -> repair(!namesRepair))
+                    .or(() -> brokenLink().filter(cause -> !namesRepair))
+                    .or(() -> unusedSpare(decision.reason()))
+.or(() -> fewerReplicas().filter(text -> DeletionCost.of(s) == DeletionCost.WRITES));
+            String message = withStep(decision, step);
+            Optional<String> cost = cost().filter(text -> decision.reason() != Reason.NothingCanTakeOver);
+            return decision.saying(cost.map(text -> MessageText.withWarning(message, text)).orElse(message));
         }
         if (WAITS_FOR_SERVERS.contains(decision.reason()) && decision instanceof Decision.Wait) {
-            String advice = sentences(
-                    repair(decision.reason().hold() == Hold.SHARD).or(() -> pendingReplica(decision.reason())),
-                    Optional.empty(),
-                    Optional.empty());
-            return new Decision.Wait(decision.reason(), decision.message() + advice, decision.gates());
+            return decision.saying(withStep(
+                    decision, repair(decision.reason().hold() == Hold.SHARD).or(() -> pendingReplica(decision.reason()))));
         }
         return decision;
     }
 
-    private static String sentences(Optional<String> repair, Optional<String> spare, Optional<String> cost) {
-        return Stream.of(repair, spare, cost)
-                .flatMap(Optional::stream)
-                .map(text -> ". " + text)
-                .collect(Collectors.joining());
+    private static String withStep(Decision decision, Optional<String> step) {
+        return step.map(text -> MessageText.withNextStep(decision.message(), text)).orElse(decision.message());
     }
 
     /**
@@ -161,9 +159,9 @@ final class HoldAdvice {
     private String replacement(PodFacts pod) {
         return isDispensable(pod)
                 ? "Replace it now, which loses no data"
-                : "It may have the last copy of a shard, and a deletion keeps only what is on "
+                : "It may have the last copy of a shard. If its data is on "
                         + String.join(" and ", pod.volumes())
-                        + ". If its data is there, and not in an emptyDir, replace it now";
+                        + ", and not in an emptyDir, replace it now";
     }
 
     private Optional<String> brokenLink() {
@@ -205,13 +203,13 @@ final class HoldAdvice {
                 .filter(text -> reason == Reason.NothingCanTakeOver);
     }
 
-    private String fewerReplicas() {
+    private Optional<String> fewerReplicas() {
         return s.node()
                 .flatMap(s.view()::primaryOf)
                 .flatMap(primary -> primary.setting(Setting.MIN_REPLICAS_TO_WRITE)
                         .map(Integer::parseInt)
                         .filter(demanded -> demanded > 0)
-                        .map(demanded -> ". To accept writes with one replica fewer: "
+                        .map(demanded -> "Add a replica, or accept writes with one replica fewer until the pod is back: "
                                 + CliCommand.on(
                                         s.view()
                                                 .shardOf(primary.id())
@@ -219,8 +217,7 @@ final class HoldAdvice {
                                                         m.reachable() && m.pod().isPresent())
                                                 .toList(),
                                         "CONFIG SET " + Setting.MIN_REPLICAS_TO_WRITE + " " + (demanded - 1))
-                                + " . Set it back afterwards"))
-                .orElse("");
+                                ));
     }
 
     private Optional<String> cost() {
@@ -235,20 +232,10 @@ final class HoldAdvice {
             case PRIMARY_CRASH ->
                 Optional.of("Do not delete " + pod + ": " + HoldText.of(s, DeletionCost.PRIMARY_CRASH));
             case VOLUME -> Optional.of("Keep the volume of " + pod + ": it may hold the last copy of a shard");
-            case WRITES ->
-                Optional.of("Deleting " + pod + " now would stop the writes of its shard until a replica is back"
-                        + fewerReplicas());
-            case ELECTION ->
-                Optional.of("Deleting " + pod
-                        + " now would stop its shard until a replica is elected, and can lose the latest "
-                        + "writes. Without persistence, it can lose all keys of the shard");
-            case LAST_COPY ->
-                Optional.of("Do not delete " + pod
-                        + ": it may be the only live copy of its shard, which would stop and lose all "
-                        + "that is not on disk");
-            case UNKNOWN ->
-                Optional.of("Do not delete " + pod
-                        + " unchecked: the operator cannot tell whether it is the only live copy of a shard");
+            case WRITES -> Optional.of("Deleting " + pod + " now would stop the writes of its shard");
+            case ELECTION -> Optional.of("Deleting " + pod + " now can lose data");
+            case LAST_COPY -> Optional.of("Do not delete " + pod + ": it may be the last copy");
+            case UNKNOWN -> Optional.of("Do not delete " + pod + " unchecked: it may be the last copy");
         };
     }
 }

@@ -8,6 +8,7 @@ import dev.redismaintenance.cluster.node.Setting;
 import dev.redismaintenance.cluster.pod.InServiceGate;
 import dev.redismaintenance.cluster.pod.Mark;
 import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.text.PodText;
 import dev.redismaintenance.cluster.view.Loan;
 import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.cluster.view.Placement;
@@ -209,7 +210,7 @@ public final class LeavePlanner {
             return Optional.of(s.trouble().filter(t -> !t.passes())
                     .map(t -> Decisions.refuse(t.reason(), RefusingServer.explained(s, t)))
                     .orElseGet(() -> Decisions.wait(Reason.WaitingForPod, "pod " + request.podName() + " does not answer yet"
-                            + s.trouble().map(t -> ": " + t.message()).orElse(""))));
+                            + s.trouble().map(t -> ": " + PodText.continuing(request.podName(), t.message())).orElse(""))));
         }
         return Optional.empty();
     }
@@ -355,8 +356,8 @@ public final class LeavePlanner {
         boolean borrowed = s.loans().stream().anyMatch(loan -> loan.spare().equals(owner.id()) && loan.former().isPresent());
         // a person waits for the end of their own maintenance, and its pod is out of its Services until then
         if (first.isPresent() && !borrowed && s.automatic().flatMap(AutomaticRequest::kind).isPresent()) {
-            return Decisions.wait(Reason.WaitingToReturn, node.name() + " is a replica of " + owner.name() + ". It becomes primary again when "
-                    + "pod " + first.get().podName() + " has left for " + first.get().request());
+            return Decisions.wait(Reason.WaitingToReturn, node.name() + " is a replica of " + owner.name() + ". It becomes primary again later: "
+                    + first.get().goesFirst());
         }
         return Candidates.handOver(s, owner, node, s.awayWithoutTarget(), node.id(), Reason.RestoringShards,
                 "failing over the shard (slots " + owner.slots() + ") from " + owner.name() + " back to " + node.name());
@@ -414,11 +415,11 @@ public final class LeavePlanner {
         return s.loans().stream().flatMap(l -> s.view().member(l.spare()).stream()).filter(m -> !m.reachable() && !hasLostDisk(m))
                 .findFirst().map(m -> Decisions.wait(Reason.WaitingForPod, "the spare node "
                         + Optional.ofNullable(placement().positions().get(m.id())).map(Position::podName)
-                        .filter(n -> !n.isEmpty()).orElse(m.name()) + " (" + m.id().value()
-                                + ") does not answer, so its former role could not be restored; everything else is restored. "
+                        .filter(n -> !n.isEmpty()).orElse(m.name())
+                        + " does not answer, so its former role could not be restored; everything else is restored. "
                         + (m.failing() || m.pod().filter(PodFacts::running).isEmpty()
-                        ? "Bring its pod back with its volume. If it will not return, or returned empty with another node ID, run CLUSTER "
-                                + "FORGET " + m.id().value() + " on every node, or set skipShardsRestore: true"
+                        ? "Bring its pod back with its volume. If it will not return, run CLUSTER FORGET " + m.id().value()
+                                + " on every node"
                         : "Its pod is running, and no node reports it as failed" + m.problem().map(p -> ": " + p).orElse(""))));
     }
 
@@ -574,8 +575,7 @@ public final class LeavePlanner {
                 // such a link was down before, and nothing is left to restore on that replica
                 .filter(m -> !BrokenLink.lacksPassword(m, primary.get())).findFirst()
                 .map(m -> BrokenLink.await(s.view(), m, primary.get(), m.name() + " does not replicate from " + primary.get().name()
-                        + " yet; everything else is restored. If this does not change, repair its replication link, or set "
-                        + "skipShardsRestore: true"));
+                        + " yet; everything else is restored"));
     }
 
     /** No replica of a node without slots is promoted. So one that is silent still follows the ID that the node has lost. */

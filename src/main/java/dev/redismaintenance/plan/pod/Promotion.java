@@ -60,9 +60,7 @@ public final class Promotion {
                 .filter(Instant.parse(request.now())::isBefore)
                 .map(until -> Decisions.wait(
                         Reason.WaitingForFailedNode,
-                        text(s) + ". The operator hands the shard over again when it has "
-                                + "a replica. It waits for one until " + TimeText.of(until)
-                                + ", and then looks for another way"));
+                        text(s) + ". Bring the failed node back: the operator waits for it until " + TimeText.of(until)));
     }
 
     /**

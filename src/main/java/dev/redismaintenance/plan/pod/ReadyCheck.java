@@ -65,8 +65,7 @@ public final class ReadyCheck {
         return new Trouble(
                 Reason.LastCopy,
                 "pod " + pod
-                        + " runs nowhere, and may belong to a shard of which no other server answers. Its volume may hold the last "
-                        + "copy, so keep it and its worker. Let this pod start again" + uncordon + ", or bring back "
+                        + " runs nowhere, and its volume may hold the last copy of a shard. Keep its worker. Let this pod start again" + uncordon + ", or bring back "
                         + repair);
     }
 

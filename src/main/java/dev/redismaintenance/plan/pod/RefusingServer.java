@@ -1,6 +1,7 @@
 package dev.redismaintenance.plan.pod;
 
 import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.text.MessageText;
 import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Decisions;
@@ -32,7 +33,7 @@ public final class RefusingServer {
                 .filter(why -> runs && s.begun() && REFUSES.contains(why.reason()))
                 .map(why -> new Trouble(
                         why.reason(),
-                        "the operator cannot check or change the settings of the server in pod "
+                        "the operator has no access to pod "
                                 + s.pod().orElseThrow().name() + ": " + explained(s, why)));
     }
 
@@ -55,9 +56,7 @@ public final class RefusingServer {
         if (trouble.reason() != Reason.AuthenticationFailed || others == 0) {
             return trouble.message();
         }
-        return trouble.message() + ". The other " + (others == 1 ? "node accepts" : others + " nodes accept")
-                + " this login, so keep it: what was set with ACL SETUSER or CONFIG SET requirepass "
-                + "is lost when a server restarts. Set it there again, and save it in "
-                + "the configuration or the ACL file of the server (ACL SAVE)";
+        return MessageText.withNextStep(trouble.message(), "The other " + (others == 1 ? "node accepts" : others + " nodes accept")
+                + " this login, so a restart has probably lost it. Set it on this server again, and save it (ACL SAVE)");
     }
 }

@@ -61,16 +61,10 @@ public final class RepeatedCopies {
                         .filter(replica -> !replica.inSync())
                         .flatMap(replica -> BrokenLink.olderVersion(replica, primary).stream())
                         .findFirst()
-                        .orElseGet(() -> otherOperator
-                                        .map(text -> text + " . Otherwise ")
-                                        .orElse("Most likely ")
-                                + usualCauses(primary));
+                        .or(() -> otherOperator).orElseGet(() -> usualCause(primary));
     }
 
-    private static String usualCauses(Member primary) {
-        return "the writes during a copy exceed client-output-buffer-limit for replicas: raise it on "
-                + primary.name()
-                + ", or reduce the writes. Other causes are repl-timeout and a replica that runs out of memory. The "
-                + "logs of both servers say which";
+    private static String usualCause(Member primary) {
+        return "Most likely the writes during a copy exceed client-output-buffer-limit for replicas: raise it on " + primary.name();
     }
 }

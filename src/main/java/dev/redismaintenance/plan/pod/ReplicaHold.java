@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 
 /** Keeps a primary from copying or migrating its shard while a replica can return, and says what brings that replica back. */
 final class ReplicaHold {
-    private static final String OR_MIGRATE = ". To move the slots instead, set demoteNode: false";
+    
 
     private ReplicaHold() {}
 
@@ -35,8 +35,7 @@ final class ReplicaHold {
         return s.others().away().stream()
                 .max(Comparator.comparing(AwayReplica::restarts))
                 .map(replica -> {
-                    String message = primary.name() + " waits for its replica " + replica.pod() + ", which "
-                            + replica.cause() + ". " + replica.end() + OR_MIGRATE;
+                    String message = primary.name() + " needs its replica " + replica.pod() + ", which " + replica.cause() + ". " + replica.end();
                     return replica.restarts()
                             ? Decisions.wait(Reason.WaitingForReplica, message)
                             : Decisions.refuse(Reason.ReplicaAway, message);
@@ -54,7 +53,7 @@ final class ReplicaHold {
                         Reason.ReplicaNotJoined,
                         primary.name() + " has lost its replica, and pod " + server.name()
                                 + " runs empty outside the cluster. Make it the replica: "
-                                + join(s.view(), primary, server, old) + " " + OR_MIGRATE)));
+                                + join(s.view(), primary, server, old) )));
     }
 
     /**
@@ -84,6 +83,6 @@ final class ReplicaHold {
         return BrokenLink.repair(s.view(), replica, primary)
                 .filter(why -> !overdue)
                 .map(why -> Decisions.refuse(
-                        Reason.WaitingForReplica, "no replica can take over from " + primary.name() + ": " + why));
+                        Reason.WaitingForReplica, why));
     }
 }

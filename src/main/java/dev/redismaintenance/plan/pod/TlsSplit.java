@@ -46,7 +46,7 @@ final class TlsSplit {
             }
             return Optional.of(decision)
                     .filter(Decision::holds)
-                    .map(held -> held.saying(held.message() + ". " + cause(server)));
+                    .map(held -> held.saying(cause(server)));
         });
     }
 

@@ -2,6 +2,7 @@ package dev.redismaintenance.plan.pod;
 
 import dev.redismaintenance.cluster.node.NodeReport;
 import dev.redismaintenance.cluster.node.Profile;
+import dev.redismaintenance.cluster.node.Setting;
 import dev.redismaintenance.cluster.pod.Reach;
 import dev.redismaintenance.cluster.text.Bytes;
 import dev.redismaintenance.cluster.text.ShellText;
@@ -28,6 +29,7 @@ import java.util.stream.Stream;
  */
 final class UpdateAdvice {
     private static final Set<Reason> FOR_MEMORY = Set.of(Reason.InsufficientCapacity, Reason.NoEligibleReplica);
+    private static final Set<Reason> WITHOUT_ADVICE = Set.of(Reason.WaitingForTurn, Reason.WaitingForRelease);
     private static final Comparator<Member> BY_START = Comparator.comparing(
             m -> m.pod().flatMap(pod -> pod.reach().started()).orElse(Instant.EPOCH));
 
@@ -38,7 +40,8 @@ final class UpdateAdvice {
     }
 
     private static Decision withCommands(Decision decision, Situation s) {
-        if (!decision.holds()) {
+        // A pod that waits for its turn does not repeat the advice of the pod that goes first.
+        if (!decision.holds() || WITHOUT_ADVICE.contains(decision.reason())) {
             return decision;
         }
         Optional<String> memory = s.node()
@@ -46,9 +49,7 @@ final class UpdateAdvice {
                 .flatMap(s.view()::primaryOf)
                 .flatMap(primary ->
                         withLowerLimit(s.view(), primary).map(replica -> lowerLimit(s.view(), primary, replica)));
-        return memory.or(() -> password(s.view())
-                        .or(() -> authority(s.view()))
-                        .map(advice -> decision.message() + ". " + advice))
+        return memory.or(() -> password(s.view())).or(() -> authority(s.view()))
                 .map(decision::saying)
                 .orElse(decision);
     }
@@ -74,9 +75,9 @@ final class UpdateAdvice {
         long limit = limit(replica);
         return replica.name() + " cannot take over from " + primary.name() + ", because its maxmemory is only "
                 + Bytes.text(limit)
-                + ". To keep that limit, set it on the other servers too. They evict keys at once, so clients get more misses: "
+                + ". To keep that limit, set it on the other servers too, which then evict keys: "
                 + CliCommand.on(servers(view, m -> limit(m) > limit), "CONFIG SET maxmemory " + limit)
-                + " . To keep all keys, raise it on " + replica.name() + " instead";
+                ;
     }
 
     private static List<Member> servers(ClusterView view, Predicate<Member> which) {
@@ -92,7 +93,7 @@ final class UpdateAdvice {
                         .flatMap(replica -> Stream.of(replica, primary)))
                 .filter(m -> m.pod().isPresent())
                 .max(BY_START)
-                .map(updated -> password(view, updated));
+                .map(updated -> updated.name() + " and the other servers cannot replicate, because their passwords differ. " + password(view, updated));
     }
 
     /**
@@ -141,17 +142,22 @@ final class UpdateAdvice {
                 .filter(m -> m.failing() || !m.inSync());
         return updated.map(newest -> servers(view, m -> BrokenLink.authoritiesDiffer(m, newest)))
                 .filter(outdated -> !outdated.isEmpty())
-                .map(outdated -> updated.get().name()
-                        + " has a new certificate authority. "
-                        + "Once the kubelet has given the other pods the new files, let their servers load them. "
-                        + "Clients then need the new authority, and the cluster can pause for seconds: "
-                        + CliCommand.script(
-                                outdated,
-                                "",
-                                false,
-                                cli -> cli + " CONFIG GET tls-cert-file | xargs " + cli + " CONFIG SET")
-                        + " . Servers that demand a client certificate refuse that. Then put the old certificate back into the Secret, "
-                        + "beside both authorities, delete pod " + updated.get().name()
-                        + ", and change the certificate after this update");
+                .map(outdated -> updated.get().name() + " has a new certificate authority, which the other servers do not trust. "
+                        + (outdated.stream().anyMatch(UpdateAdvice::demandsCertificate) ? keepCertificate(updated.get()) : reload(outdated)));
+    }
+
+    /** Such a server refuses the command line client, because the pod has only the new certificate by now (measured). */
+    private static boolean demandsCertificate(Member server) {
+        return !server.setting(Setting.TLS_AUTH_CLIENTS).equals(Optional.of("no"));
+    }
+
+    private static String keepCertificate(Member updated) {
+        return "Put the old certificate back into the Secret, beside both authorities, delete pod " + updated.name()
+                + ", and change the certificate after this update";
+    }
+
+    private static String reload(List<Member> outdated) {
+        return "When their pods have the new files, load them. Clients then need the new authority, and writes can pause: "
+                + CliCommand.script(outdated, "", false, cli -> cli + " CONFIG GET tls-cert-file | xargs " + cli + " CONFIG SET");
     }
 }

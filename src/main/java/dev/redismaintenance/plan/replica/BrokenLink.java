@@ -19,7 +19,7 @@ public final class BrokenLink {
      */
     public static Decision await(ClusterView view, Member replica, Member primary, String waitsFor) {
         return repair(view, replica, primary)
-                .map(why -> Decisions.refuse(Reason.WaitingForReplica, waitsFor + ". " + why))
+                .map(why -> Decisions.refuse(Reason.WaitingForReplica, why))
                 .orElseGet(() -> Decisions.wait(Reason.WaitingForReplica, waitsFor + advice(replica, primary)));
     }
 
@@ -35,11 +35,10 @@ public final class BrokenLink {
         if (!isDown(replica, primary)) {
             return "";
         }
-        String log = ". If the link stays down, the log of pod " + replica.name() + " gives the reason";
         String prefix = PrimaryLogin.prefix(replica);
         return cause(replica, primary)
-                .map(why -> ". " + why + log)
-                .orElse(log + ", such as a wrong " + prefix + "auth or " + prefix + "user");
+                .map(why -> ". " + why)
+                .orElse(". If that lasts, check the log of pod " + replica.name() + ", and its " + prefix + "auth and " + prefix + "user");
     }
 
     public static boolean isDown(Member replica, Member primary) {

@@ -102,8 +102,8 @@ public final class Candidates {
     public Decision awaitReturning() {
         Member m = returning().orElseThrow();
         return awaited.contains(m.id())
-                ? Decisions.wait(Reason.WaitingForReplica, "waiting for " + m.name() + ", which cannot take over from " + primary.name()
-                        + " yet: it " + unfit(m).orElse("is not ready") + ". If it does not return in time, the shard leaves another way")
+                ? Decisions.wait(Reason.WaitingForReplica, m.name() + " cannot take over from " + primary.name() + " yet: it "
+                        + unfit(m).orElse("is not ready") + ". The operator waits for it before it copies any data")
                 : await(m, primary, primary.id());
     }
 
@@ -127,7 +127,7 @@ public final class Candidates {
     public String whyNone() {
         List<Member> replicas = view.replicasOf(primary.id());
         return replicas.isEmpty() ? primary.name() + " has no replica"
-                : replicas.stream().map(m -> m.name() + ": " + unfit(m).orElse("eligible")).collect(Collectors.joining("; "));
+                : replicas.stream().map(m -> m.name() + " " + unfit(m).orElse("is eligible")).collect(Collectors.joining("; "));
     }
 
     private Optional<String> unfit(Member m) {
@@ -145,7 +145,7 @@ public final class Candidates {
             return Optional.of("has not become ready and in sync in time");
         }
         return m.available() ? unable(m)
-                : Optional.of("is not available: its pod is not ready or is terminating, or other nodes report it as failing");
+                : Optional.of(m.failing() ? "is reported as failing" : "is not available, because its pod is starting or stopping");
     }
 
     private Optional<String> unable(Member m) {
@@ -188,7 +188,7 @@ public final class Candidates {
         Optional<String> lag = TakeoverChecks.cannotWrite(to).map(why -> why + ": " + to.writeRepair())
                 .or(() -> InSync.lacks(to.report().get(), from.report().get()).map(l -> l + cause(from, to)));
         if (lag.isPresent()) {
-            return lag.map(l -> to.name() + " is not ready to take over: " + l);
+            return lag.map(l -> to.name() + " is not ready to take over yet: " + l);
         }
         if (!listed(view, from, to)) {
             return Optional.of(from.name() + " does not list " + to.name() + " as an online replica");

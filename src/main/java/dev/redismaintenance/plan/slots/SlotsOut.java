@@ -177,8 +177,8 @@ public final class SlotsOut {
 
     private Optional<Decision> nobodyAble() {
         if (s.view().all().size() == 1) {
-            return Optional.of(Decisions.refuse(Reason.NothingCanTakeOver, "nothing can take over from " + target.name()
-                    + ", because it is the only node of its cluster. A replica on another worker would allow a handover"));
+            return Optional.of(Decisions.refuse(Reason.NothingCanTakeOver, target.name()
+                    + " is the only node of its cluster, so nothing can take over. A replica on another worker would allow a handover"));
         }
         Map<NodeId, String> unable = unable(forGood);
         if (unable.isEmpty() || unable.size() < toCount().size() - 1) {

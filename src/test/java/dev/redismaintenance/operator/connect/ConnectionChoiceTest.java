@@ -95,9 +95,9 @@ class ConnectionChoiceTest {
     void a_right_that_is_missing_is_no_failure_and_is_told_when_the_connection_fails() throws Exception {
         ConnectionChoice choice = ConnectionChoice.of(failing(true), "ns", Optional.empty(), List.of(pod("cache-0", null, "cache", SAID)));
         assertEquals(6380, choice.port());
-        assertEquals(". The operator tried to connect in plain text to port 6380, from --port 6380 of container server. No connection settings are configured. If this is wrong, or there is a "
-                + "password, set the annotation redis-maintenance.dev/connection of the pods or their StatefulSet (the annotation of "
-                + "StatefulSet cache could not be read: the operator may not get statefulsets)", choice.blame(Kind.AuthenticationFailed));
+        assertEquals(". The operator tried to connect in plain text to port 6380, from --port 6380 of container server. If that is wrong, set "
+                + "the annotation redis-maintenance.dev/connection (the annotation of "
+                + "StatefulSet cache could not be read: the operator may not get statefulsets)", choice.blame(Kind.Unreachable));
         assertEquals("", choice.blame(Kind.Loading));
         assertThrows(KubernetesException.class, () -> ConnectionChoice.of(failing(false), "ns", Optional.empty(), List.of(pod("cache-0", null, "cache", SAID))));
     }

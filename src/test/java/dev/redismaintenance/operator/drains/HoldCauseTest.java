@@ -50,6 +50,10 @@ class HoldCauseTest {
                 "MovingSlots",
                 "MovingReplicaDuty",
                 "WaitingForReplica",
+"WaitingForPod",
+"WaitingForMember",
+"TakingItsPlace",
+"Reuniting",
                 "WaitingForViews",
                 "ReportingAddress",
                 "WaitingForTurn",
@@ -61,48 +65,42 @@ class HoldCauseTest {
             })
     void a_normal_wait_takes_at_most_200_characters_even_with_long_names(Reason reason) {
         String text = "pod redis-cluster-10 waits because "
-                + HoldCause.of(maintenance(reason, ConditionType.Reconciling, "x".repeat(500)), false);
+                + HoldCause.of("redis-cluster-10", maintenance(reason, ConditionType.Reconciling, "x".repeat(500)), false);
         assertTrue(text.length() <= 200, text);
         assertTrue(text.endsWith(". Wait, or see kubectl describe rnm " + ON_EKS + " -n sessions"), text);
     }
 
-    @Test
-    void a_wait_that_has_stalled_quotes_the_status_with_its_way_out() {
-        assertEquals(
-                "NodeMaintenance " + ON_EKS + " is stalled (WaitingForReplica): it is down. Bring it back",
-                HoldCause.of(
-                        maintenance(Reason.WaitingForReplica, ConditionType.Stalled, "it is down. Bring it back"),
-                        false));
+    private static NodeMaintenance ofPod(String pod, NodeMaintenance maintenance) {
+        maintenance.getSpec().setPodName(pod);
+        return maintenance;
     }
 
     @Test
-    void a_wait_after_a_failure_quotes_the_status_before_it_stalls() {
-        assertEquals(
-                "NodeMaintenance " + ON_EKS + " reports WaitingForFailedNode: do not shut its worker down",
-                HoldCause.of(
-                        maintenance(
-                                Reason.WaitingForFailedNode, ConditionType.Reconciling, "do not shut its worker down"),
-                        false));
+    void a_stalled_pod_gets_the_cause_the_reason_and_the_next_step() {
+        NodeMaintenance worker = maintenance(Reason.NodeUnreachable, ConditionType.Stalled, "pod cache-1 (1 of 2): it is down. Bring it back");
+        assertEquals("it is down (NodeUnreachable). Bring it back", HoldCause.of("cache-1", worker, false));
     }
 
     @Test
-    void a_pod_behind_a_stalled_maintenance_gets_its_cause_and_the_way_to_its_own() {
-        String text = HoldCause.behind(
-                maintenance(Reason.PodFailing, ConditionType.Stalled, "it crashes"),
-                maintenance(Reason.WaitingForTurn, ConditionType.Reconciling, "another one goes first"),
-                false);
-        assertTrue(text.contains("is stalled (PodFailing): it crashes. See also kubectl describe rnm "), text);
+    void a_wait_after_a_failure_names_its_cause_before_it_stalls() {
+        NodeMaintenance own = ofPod("cache-1", maintenance(Reason.WaitingForFailedNode, ConditionType.Reconciling, "cache-1 was promoted"));
+        assertEquals("it was promoted (WaitingForFailedNode)", HoldCause.of("cache-1", own, false));
+    }
+
+    @Test
+    void a_pod_behind_a_stalled_maintenance_is_referred_to_it_and_does_not_repeat_its_message() {
+        String referral = "the maintenance of pod cache-2 goes first, and is stuck (PodFailing). For the next step, see kubectl describe rnm "
+                + ON_EKS + " -n sessions";
+        NodeMaintenance first = ofPod("cache-2", maintenance(Reason.PodFailing, ConditionType.Stalled, "it crashes"));
+        NodeMaintenance worker = maintenance(Reason.PodFailing, ConditionType.Stalled, "pod cache-2: it crashes");
+
+        assertEquals(referral, HoldCause.behind(first, false));
+        assertEquals(referral, HoldCause.of("cache-1", worker, false));
     }
 
     @Test
     void a_wait_for_a_replica_is_not_normal_beside_a_crashed_server() {
-        assertEquals(
-                "NodeMaintenance " + ON_EKS + " reports WaitingForReplica: pod cache-2 is down. Bring it back",
-                HoldCause.of(
-                        maintenance(
-                                Reason.WaitingForReplica,
-                                ConditionType.Reconciling,
-                                "pod cache-2 is down. Bring it back"),
-                        true));
+        NodeMaintenance own = ofPod("cache-1", maintenance(Reason.WaitingForReplica, ConditionType.Reconciling, "pod cache-2 is down. Bring it back"));
+        assertEquals("pod cache-2 is down (WaitingForReplica). Bring it back", HoldCause.of("cache-1", own, true));
     }
 }

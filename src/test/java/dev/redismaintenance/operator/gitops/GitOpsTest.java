@@ -99,7 +99,7 @@ class GitOpsTest {
     void one_that_a_gate_refuses() {
         apply("cache-4", spec -> { });
         world.until(operator, "refused", () -> world.ready("patch").equals("False " + Reason.GateRefused));
-        assertHealth("Degraded", Kstatus.Failed, "GateRefused: RedundancyKept", now());
+        assertHealth("Degraded", Kstatus.Failed, "GateRefused: the shard of cache-1", now());
     }
 
     /** A hook of Argo CD that is Degraded once fails its sync for good. */
@@ -113,7 +113,7 @@ class GitOpsTest {
         stalled.getStatus().setConditions(stalled.getStatus().getConditions().stream()
                 .map(c -> new Condition(ConditionType.valueOf(c.getType()), c.getStatus(),
                 c.getObservedGeneration(), since, c.getReason(), c.getMessage())).toList());
-        assertHealth(health, Kstatus.Failed, "GateRefused: RedundancyKept", stalled);
+        assertHealth(health, Kstatus.Failed, "GateRefused: the shard of cache-1", stalled);
     }
 
     @Test

@@ -171,7 +171,7 @@ class PasswordRecipientsTest {
         add("cache", server, "");
         for (String message :
                 List.of(troubleOfPod("cache"), census().troubles().get("cache").message())) {
-            assertTrue(message.contains("from the Secret auth, key 'redis-password'. A server keeps"), message);
+            assertTrue(message.contains("from the Secret auth, key 'redis-password'. If the Secret has changed"), message);
             assertFalse(message.contains("To use it") || message.contains("of-cache"), message);
         }
     }

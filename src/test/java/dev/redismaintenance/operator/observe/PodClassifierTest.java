@@ -160,7 +160,7 @@ class PodClassifierTest {
         String automatic = found(null).troubles().get("b-0").message();
         assertTrue(
                 automatic.endsWith(
-                        "remove the annotation redis-maintenance.dev/automatic from the pod and its StatefulSet"),
+                        "remove the annotation redis-maintenance.dev/automatic"),
                 automatic);
     }
 
@@ -231,7 +231,7 @@ class PodClassifierTest {
 
         String told = found(null).troubles().get("queue").message();
         assertTrue(
-                told.startsWith("no known cluster lists this pod")
+                told.startsWith("its server requires an unknown password, and no known cluster")
                         && told.contains("redis-maintenance.dev/ignore: \"true\""),
                 told);
 

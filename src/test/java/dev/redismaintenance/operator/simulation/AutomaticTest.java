@@ -317,7 +317,7 @@ class AutomaticTest {
                         && world.ready("worker-0").startsWith("True"));
         assertEquals(List.of("worker-0", "worker-0-cache-0"), world.kubernetes.names());
         assertTrue(
-                world.message("worker-0").contains("pods that do not ask for automatic maintenance were not checked"),
+                world.message("worker-0").contains("protected pod cache-0 is in maintenance"),
                 world.message("worker-0"));
     }
 

@@ -200,7 +200,7 @@ class EvictionRequestsTest {
             single.second();
         }
         String refusal = single.evict("cache-0").orElseThrow();
-        assertTrue(refusal.contains("NodeMaintenance cache-0 is stalled"), refusal);
+        assertTrue(refusal.contains("it is the only node of its cluster"), refusal);
         assertTrue(
                 refusal.contains("its slots are not served until it is back") && !refusal.contains("kubectl delete"),
                 refusal);

@@ -76,6 +76,12 @@ class HoldsTest {
         return namespace.takeRefusals().getOrDefault(pod, "not held");
     }
 
+    /** Checks that the refusal refers to the maintenance of cache-5, and returns the message of that maintenance. */
+    private String statusBehind(String refusal) {
+        assertSays(refusal, "pod cache-5 goes first, and is stuck", "kubectl describe rnm cache-5 -n cache");
+        return namespace.condition("cache-5", ConditionType.Ready).orElseThrow().getMessage();
+    }
+
     private void fill() {
         cache.topology.pods().forEach(pod -> cache.servers.memory(pod, 64 << 20, 65 << 20));
     }
@@ -214,7 +220,7 @@ class HoldsTest {
 
         String refusal = refusalAfter(60, "cache-5");
 
-        assertSays(refusal, "keeps only what is on data-cache-3", "not in an emptyDir", "kubectl delete pod cache-3");
+        assertSays(refusal, "If its data is on data-cache-3", "not in an emptyDir", "kubectl delete pod cache-3");
         assertFalse(refusal.contains("loses no data"), refusal);
     }
 
@@ -323,7 +329,7 @@ class HoldsTest {
         namespace.within(60, "the replacement", () -> namespace.wasEvicted("cache-5"));
         cache.servers.update("cache-5", Flavour.VALKEY_8);
         assertSays(
-                refusalAfter(100, "cache-4"), "cache-5 runs valkey 8", "cache-2 runs valkey 9", "hash fields expire");
+                statusBehind(refusalAfter(100, "cache-4")), "cache-5 runs valkey 8", "cache-2 runs valkey 9", "hash fields expire");
     }
 
     @ParameterizedTest
@@ -335,10 +341,7 @@ class HoldsTest {
         namespace.second();
         namespace.kubernetes.putSecret(secret, Map.of("password", "new"));
         set.apply(set.first.next(Optional.of(secret), false));
-        assertSays(
-                refusalAfter(100, "cache-4"),
-                "cache-5 cannot replicate from cache-2, because their passwords differ",
-                "ACL SETUSER");
+        assertSays(statusBehind(refusalAfter(100, "cache-4")), "cache-5 and the other servers cannot replicate, because their passwords differ", "ACL SETUSER");
         assertEquals(List.of("cache-5"), namespace.pods.scheduler().evictions());
         workloads.acceptNewPassword("cache-4");
         finish();

@@ -230,7 +230,7 @@ class LoopTest {
         ring.kubernetes.apply("b", "cache-1", spec -> { });
         ring.until(loop, "one in, one refused", () -> ring.ready("a").equals("True InMaintenance") && ring.stalled("b"));
         assertEquals(Role.PRIMARY, ring.cluster.role("cache-1"));
-        assertTrue(ring.message("b").startsWith("RedundancyKept: the shard of cache-3 (slots 0-5460) would have no in-sync copy"),
+        assertTrue(ring.message("b").startsWith("the shard of cache-3 (slots 0-5460) would have no in-sync copy"),
                 ring.message("b"));
         ring.kubernetes.delete("a");
         ring.untilReady(loop, "b", Reason.InMaintenance);

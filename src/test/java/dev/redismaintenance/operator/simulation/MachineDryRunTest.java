@@ -156,7 +156,7 @@ class MachineDryRunTest {
         apply(world, spec -> dry(spec, Mode.Off));
         turns(world, operator, 5);
         assertTrue(world.stalled("patch"));
-        assertTrue(world.message("patch").contains(". After that the maintenance would stall: pod cache-0: CommandsPermitted: "), world.message("patch"));
+        assertTrue(world.message("patch").contains(". After that the maintenance would stall: pod cache-0: the Redis user lacks"), world.message("patch"));
         String stopped = all();
         world.cluster.allowAll("cache-4");
         world.until(operator, "planned", () -> world.ready("patch").equals("False Planned"));

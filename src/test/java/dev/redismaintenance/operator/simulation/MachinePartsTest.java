@@ -245,7 +245,7 @@ class MachinePartsTest {
         MaintenanceLoop loop = two.operator();
         applyNode(two, "patch", NODE, spec -> spec.setDemoteNode(true));
         two.until(loop, "refused", () -> two.stalled("patch"));
-        assertTrue(two.message("patch").contains("RedundancyKept"), two.message("patch"));
+        assertTrue(two.message("patch").contains("min-replicas-to-write is 1"), two.message("patch"));
         applyNode(two, "patch", NODE, spec -> {
             spec.setDemoteNode(true);
             spec.setOverrideGates(List.of("RedundancyKept"));

@@ -24,7 +24,7 @@ class OverrideTest {
     void what_a_gate_refuses_is_done_when_it_is_named_and_told_with_what_it_found() {
         world.kubernetes.apply("patch", "cache-4", spec -> { });
         world.until(operator, "refused", () -> world.ready("patch").equals("False " + Reason.GateRefused));
-        assertTrue(world.message("patch").startsWith("RedundancyKept"), world.message("patch"));
+        assertTrue(world.message("patch").contains("would have no in-sync copy"), world.message("patch"));
 
         world.kubernetes.apply("patch", "cache-4", spec -> spec.setOverrideGates(List.of("RedundancyKept")));
         world.untilReady(operator, "patch", Reason.InMaintenance);

@@ -350,7 +350,7 @@ class OwnersChangesTest {
         namespace.delete("cache-6");
         namespace.seconds(20);
 
-        assertTrue(leave().contains("cache-6 was primary of []"));
+        assertTrue(leave().contains("cache-6 was primary without slots"));
         assertEquals(Optional.of("cache-0"), cache.servers.primaryOf("cache-3"));
     }
 
@@ -364,7 +364,7 @@ class OwnersChangesTest {
         uncordon("worker-6");
 
         assertTrue(cache.ownsSlots("cache-6"));
-        assertListed("cache-6 was primary of [] and is primary of [0-");
+        assertListed("cache-6 was primary without slots and is primary of [0-");
     }
 
     @Test

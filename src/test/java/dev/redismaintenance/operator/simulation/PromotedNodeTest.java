@@ -150,7 +150,7 @@ class PromotedNodeTest {
         world.untilReady(operator, "worker", Reason.InMaintenance);
         world.foreignHands();
         world.cluster.kill("cache-4");
-        world.until(operator, "told", () -> world.message("worker").contains("cache-1 was promoted"));
+        world.until(operator, "told", () -> world.message("worker").contains("pod cache-1 (1 of 1) was promoted"));
         assertTrue(world.ready("worker").startsWith("False"));
         assertEquals(Optional.of("False Promoted"), world.condition("worker", ConditionType.ShardsMigrated));
         assertEquals(2, warnings().size());
@@ -164,6 +164,6 @@ class PromotedNodeTest {
         world.untilReady(operator, "patch", Reason.InMaintenance);
         world.cluster.kill("cache-4");
         world.until(operator, "refused", () -> world.ready("patch").equals("False " + Reason.UndoneByOthers));
-        assertTrue(world.message("patch").contains("repair that node"), world.message("patch"));
+        assertTrue(world.message("patch").contains("unless the other node of its shard keeps failing"), world.message("patch"));
     }
 }

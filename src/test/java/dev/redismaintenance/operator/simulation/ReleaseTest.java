@@ -327,7 +327,7 @@ class ReleaseTest {
         namespace.seconds(200);
 
         assertEquals(List.of("cache-5"), namespace.pods.scheduler().evictions());
-        assertTrue(namespace.takeRefusals().get("cache-4").contains("NodeMaintenance cache-5 is stalled"));
+        assertTrue(namespace.takeRefusals().get("cache-4").contains("pod cache-5 goes first, and is stuck"));
 
         namespace.kubernetes.change("cache-5", spec -> spec.setSkipShardsRestore(true));
         namespace.seconds(200);

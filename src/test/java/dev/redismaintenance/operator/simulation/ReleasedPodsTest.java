@@ -120,7 +120,7 @@ class ReleasedPodsTest {
         world.pods.template("v2");
         assertTrue(w.insist("cache-0", Disruption.Kind.CONTROLLER_DELETION)
                 .orElseThrow()
-                .contains("is stalled"));
+                .contains("Do not delete pod cache-0"));
     }
 
     @Test

@@ -49,7 +49,7 @@ class RestartedTogetherTest {
         MaintenanceLoop operator = enter();
         world.until(operator, "said", () -> world.ready("patch").equals("False " + Reason.Scattered));
         assertTrue(world.stalled("patch"));
-        assertTrue(world.message("patch").contains("CLUSTER MEET ") && world.message("patch").contains("redis-maintenance.heal-restarted-clusters=true"), world.message("patch"));
+        assertTrue(world.message("patch").contains("CLUSTER MEET ") && world.message("patch").contains("operator.healRestartedClusters=true"), world.message("patch"));
         world.kubernetes.apply("patch", "cache-1", spec -> spec.setMode(Mode.Off));
         for (int i = 0; i < 20; i++) {
             world.turn(operator);
@@ -74,10 +74,10 @@ class RestartedTogetherTest {
         world.pods.cutPower();
         MaintenanceLoop operator = world.operator();
         world.kubernetes.apply("patch", "cache-1", spec -> { });
-        world.until(operator, "said", () -> world.message("patch").contains("Do it by hand"));
+        world.until(operator, "said", () -> world.message("patch").contains("connect them by hand"));
         assertEquals("False " + Reason.Scattered, world.ready("patch"));
         String message = world.message("patch");
-        String byHand = message.substring(message.indexOf("Do it by hand"));
+        String byHand = message.substring(message.indexOf("connect them by hand"));
         assertEquals(5, byHand.split("CLUSTER MEET ", -1).length - 1, message);
         assertTrue(byHand.contains("then, when CLUSTER NODES no longer shows a failed primary"), message);
         assertEquals(0, meetings());

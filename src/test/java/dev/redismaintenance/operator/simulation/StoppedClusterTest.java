@@ -45,7 +45,7 @@ class StoppedClusterTest {
         assertFalse(namespace.wasEvicted("cache-0"));
         assertTrue(namespace.wasEvicted("queue-0"), namespace::toString);
         String refusal = namespace.takeRefusals().get("cache-0");
-        assertTrue(refusal.contains("refuses the login"), refusal);
+        assertTrue(refusal.startsWith("pod cache-0 waits because its server has crashed"), refusal);
     }
 
     @ParameterizedTest

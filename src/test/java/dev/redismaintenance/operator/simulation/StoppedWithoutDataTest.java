@@ -51,7 +51,7 @@ class StoppedWithoutDataTest {
         namespace.seconds(10);
         String refusal = namespace.takeRefusals().get("cache-0");
         assertTrue(
-                refusal.matches(".*kubectl label pod cache-0 -n \\S+ redis-maintenance.dev/drainable=true .*"),
+                refusal.matches(".*kubectl label pod cache-0 -n \\S+ redis-maintenance.dev/drainable=true"),
                 refusal);
         namespace.seconds(60);
         assertFalse(namespace.wasEvicted("cache-0"));

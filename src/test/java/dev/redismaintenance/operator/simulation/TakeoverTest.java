@@ -81,7 +81,7 @@ class TakeoverTest {
         world.kubernetes.apply(NAME, "cache-0", spec -> {});
         assertRefused(
                 Reason.NoEligibleTaker,
-                "cache-3: lacks the user shop",
+                "cache-3 lacks the user shop",
                 "ACL SETUSER on cache-3",
                 "cache-1 lacks the user shop");
         assertFalse(world.message(NAME).contains("Update"), world.message(NAME));

@@ -99,7 +99,7 @@ class WaitingBeforeCopyingTest {
         drain("worker-0");
         namespace.start(activities.drain("worker-2"));
 
-        assertSays(refusalAfter(LONG, "cache-2"), "ReplicaAway", "cache-5", "worker worker-0", "demoteNode");
+        assertSays(refusalAfter(LONG, "cache-2"), "ReplicaAway", "cache-5", "worker worker-0");
         assertEquals(List.of("cache-2", "cache-4"), namespace.on("worker-2"));
 
         namespace.pods.uncordon("worker-0");

@@ -170,7 +170,7 @@ class ReunionTest {
         Story story = Story.of(SMALL, "cache-0").enters();
         story.pods().cutPower();
         story.cluster().kill("cache-1");
-        story.waits(Reason.Scattered, "only connected again when all primaries answer", "Missing: cache-1");
+        story.waits(Reason.Scattered, "connected again when all primaries answer", "Missing: cache-1");
         assertEquals(List.of(), meetings(story));
         story.cluster().restart("cache-1");
         story.enters().leaves().isAsBefore();

@@ -160,8 +160,8 @@ class EnterPlannerTest {
         story.maintenance().demoteNode(true);
         story.cluster().kill("cache-4");
         story.pods().terminating("cache-5");
-        story.isRefused(Reason.NoEligibleReplica, "cache-3: shares a worker with cache-0", "cache-4: does not answer",
-                "cache-5: is not available").nothingChanged();
+        story.isRefused(Reason.NoEligibleReplica, "cache-3 shares a worker with cache-0", "cache-4 does not answer",
+                "cache-5 is not available").nothingChanged();
     }
 
     /** With one replica, which would be the primary then, writes would stop. */
@@ -279,7 +279,7 @@ class EnterPlannerTest {
     void a_link_that_breaks_before_the_handover_is_waited_for_so_that_no_write_stalls() {
         Story story = Story.of(SMALL, "cache-0").stopsBefore(Step.Handover.class);
         story.cluster().cutLink("cache-3", true);
-        story.waits(Reason.WaitingForReplica, "cache-3 is not ready to take over: its replication link is down");
+        story.waits(Reason.WaitingForReplica, "cache-3 is not ready to take over yet: its replication link is down");
         story.cluster().cutLink("cache-3", false);
         story.enters();
         assertEquals(0, story.cluster().timedOutFailovers());

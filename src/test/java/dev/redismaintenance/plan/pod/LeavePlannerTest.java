@@ -67,7 +67,7 @@ class LeavePlannerTest {
         Story story = Story.of(Topology.of(3, 2, 0), "cache-0");
         String broken = "cache-6";
         story.cluster().cutLink(broken, true);
-        story.enters().off().waits(Reason.WaitingForReplica, broken + " does not replicate from cache-0 yet; everything else is restored", "skipShardsRestore: true");
+        story.enters().off().waits(Reason.WaitingForReplica, broken + " does not replicate from cache-0 yet; everything else is restored", "check the log of pod " + broken);
         story.isAsBefore();
         assertTrue(story.pods().marks().isEmpty(), "the pod is in service again");
         story.cluster().cutLink(broken, false);

@@ -135,7 +135,7 @@ class MismatchesTest {
     void a_link_that_stays_down_names_the_setting_and_the_log(String password, String advice) {
         set("masterauth", password, "secret");
         story.enters().cluster().cutLink("cache-0", true);
-        story.off().waits(Reason.WaitingForReplica, "its replication link is down", advice, "the log of pod cache-0");
+        story.off().waits(Reason.WaitingForReplica, "its replication link is down", advice);
         assertFalse(story.message().contains("secret"), story.message());
     }
 

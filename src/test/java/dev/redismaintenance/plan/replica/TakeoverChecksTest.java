@@ -65,7 +65,7 @@ class TakeoverChecksTest {
         demoted.maintenance().demoteNode(true);
         demoted.isRefused(
                         Reason.NoEligibleReplica,
-                        "cache-3: cannot write to the disk of pod cache-3 (aof_last_write_status:err)")
+                        "cache-3 cannot write to the disk of pod cache-3 (aof_last_write_status:err)")
                 .nothingChanged();
     }
 
@@ -114,7 +114,7 @@ class TakeoverChecksTest {
         Story alone = Story.of(SMALL, "cache-0");
         alone.cluster().configure("cache-3", Setting.REPLICA_NO_FAILOVER, "yes");
         alone.maintenance().demoteNode(true);
-        alone.isRefused(Reason.NoEligibleReplica, "cache-3: must not be promoted (cluster-replica-no-failover is yes)");
+        alone.isRefused(Reason.NoEligibleReplica, "cache-3 must not be promoted (cluster-replica-no-failover is yes)");
         assertEquals(List.of(), alone.steps());
     }
 

@@ -66,7 +66,7 @@ class ChangedTopologyIT {
         assertTrue(slots("cache-6").isEmpty() && of("cache-6").primary(), "an empty node is left to make a shard of");
         reshard("cache-0", "cache-6", 300);
         scene.awaitThat("a shard more", () -> slots("cache-6").count() == 300);
-        assertRestored("cache-0 was primary of [0-5460] and is primary of [300-5460]", "cache-6 was primary of [] and is primary of [0-299]");
+        assertRestored("cache-0 was primary of [0-5460] and is primary of [300-5460]", "cache-6 was primary without slots and is primary of [0-299]");
     }
 
     @ParameterizedTest

@@ -152,7 +152,7 @@ class OtherOperatorIT {
     private static void assertPauseIsAskedFor(NodeMaintenance told) {
         Condition stalled = ConditionList.find(told, ConditionType.Stalled).orElseThrow();
         assertTrue(
-                stalled.getMessage().contains("was given slots again twice")
+                stalled.getMessage().contains("got slots back twice")
                         && stalled.getMessage().contains("Pause that operator"),
                 stalled::getMessage);
     }

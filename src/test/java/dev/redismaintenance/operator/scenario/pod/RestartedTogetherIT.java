@@ -42,7 +42,7 @@ class RestartedTogetherIT {
 
         NodeMaintenance told = scene.maintenances.awaitStalled("patch", Reason.Scattered);
         Condition stalled = ConditionList.find(told.getStatus().getConditions(), ConditionType.Stalled).orElseThrow();
-        assertTrue(stalled.getMessage().contains("CLUSTER MEET 127.") && stalled.getMessage().contains("redis-maintenance.heal-restarted-clusters=true"), stalled::getMessage);
+        assertTrue(stalled.getMessage().contains("CLUSTER MEET 127.") && stalled.getMessage().contains("operator.healRestartedClusters=true"), stalled::getMessage);
         scene.awaitLooks();
         scene.awaitThat("all down, introduced by nobody", () -> scene.cluster.pods().stream().allMatch(this::down));
 
@@ -90,7 +90,7 @@ class RestartedTogetherIT {
         scene.maintenances.on("patch", "cache-1");
         NodeMaintenance told = scene.maintenances.awaitStalled("patch", Reason.Scattered);
         String message = ConditionList.find(told.getStatus().getConditions(), ConditionType.Stalled).orElseThrow().getMessage();
-        assertEquals(5, message.substring(message.indexOf("Do it by hand")).split("CLUSTER MEET 127", -1).length - 1, message);
+        assertEquals(5, message.substring(message.indexOf("connect them by hand")).split("CLUSTER MEET 127", -1).length - 1, message);
         scene.stopOperator();
         try (RunningOperator healing = new RunningOperator(scene.ground.account(), scene.ground.namespace, k -> k, s -> s, Scene.QUICK,
                 true)) {

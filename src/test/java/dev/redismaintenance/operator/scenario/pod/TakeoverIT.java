@@ -70,7 +70,7 @@ class TakeoverIT {
             shop.ping();
             scene.maintenances.on(NAME, "cache-0");
             scene.maintenances.awaitStalled(NAME, Reason.NoEligibleTaker);
-            awaitMessage(ConditionType.Ready, "cache-3: lacks the user shop");
+            awaitMessage(ConditionType.Ready, "cache-3 lacks the user shop");
             assertFalse(scene.closed("cache-0"));
             createUser("cache-3");
             scene.maintenances.awaitReady(NAME, Reason.InMaintenance);
@@ -101,7 +101,7 @@ class TakeoverIT {
         awaitMessage(ConditionType.NodesDiffer, "cache-0 has no masterauth");
         on("cache-0", jedis -> jedis.configSet("masterauth", "of-yesterday"));
         scene.maintenances.delete(NAME);
-        awaitMessage(ConditionType.Ready, "the log of pod cache-0 gives the reason, such as a wrong masterauth");
+        awaitMessage(ConditionType.Ready, "check the log of pod cache-0, and its masterauth");
         on("cache-0", jedis -> jedis.configSet("masterauth", "of-the-cluster"));
         scene.maintenances.awaitGone(NAME);
         scene.assertRestored();

@@ -125,7 +125,7 @@ class DryRunInAnyStateIT {
         freeze("cache-0");
         asked();
         for (String name : List.of("asked", "held")) {
-            told(name, Reason.GateRefused, "dry run: it would be refused", "ClusterHealthy", "cache-0");
+            told(name, Reason.GateRefused, "dry run: it would be refused", "cache-0");
             gate(name, "ClusterHealthy", GateAnswer.Refused);
         }
     }
@@ -174,7 +174,7 @@ class DryRunInAnyStateIT {
     }
 
     private void copiesAreMissing() {
-        told("asked", Reason.GateRefused, "dry run: it would be refused", "RedundancyKept", "no in-sync copy", "cache-4");
+        told("asked", Reason.GateRefused, "dry run: it would be refused", "no in-sync copy", "cache-4");
         gate("asked", "RedundancyKept", GateAnswer.Refused);
         told("held", Reason.Planned, "The next steps depend on the result: cache-2");
         assertTrue(foreseen("held").contains("WriteMark") && !foreseen("held").contains("Handover"), () -> foreseen("held").toString());
@@ -189,7 +189,7 @@ class DryRunInAnyStateIT {
         await("failed", () -> cluster.pods().stream().allMatch(this::hasFailed));
         asked();
         for (String name : List.of("asked", "held")) {
-            told(name, Reason.GateRefused, "dry run: it would be refused", "ClusterHealthy", "1 slot without an owner: 7");
+            told(name, Reason.GateRefused, "dry run: it would be refused", "1 slot without an owner: 7");
             gate(name, "ClusterHealthy", GateAnswer.Refused);
         }
     }

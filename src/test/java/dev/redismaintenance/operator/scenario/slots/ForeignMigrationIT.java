@@ -93,7 +93,7 @@ class ForeignMigrationIT {
     private void assertWaits(String what) {
         NodeMaintenance told = scene.maintenances.await("patch", "waiting", m -> Maintenances.has(m, ConditionType.Ready, ConditionStatus.False, Reason.WaitingForTurn));
         Condition ready = ConditionList.find(told, ConditionType.Ready).orElseThrow();
-        assertTrue(ready.getMessage().contains("NoOtherOperation: someone else is moving slots: " + what), ready::getMessage);
+        assertTrue(ready.getMessage().contains("someone else is moving slots: " + what), ready::getMessage);
         assertTrue(told.getStatus().getGates().stream().anyMatch(g -> g.getName().equals("NoOtherOperation") && g.getVerdict() == GateAnswer.Waiting), told.getStatus()::toString);
         scene.awaitLooks();
     }

@@ -55,7 +55,7 @@ class MemoryLimitsIT {
         scene.maintenances.on("patch", "cache-1", spec -> spec.setDemoteNode(true));
         scene.maintenances.awaitStalled("patch", Reason.NoEligibleReplica);
         String why = message(ConditionType.Ready);
-        assertTrue(why.contains("cache-4: cannot hold the") && why.contains("maxmemory is 6.0 MiB"), why);
+        assertTrue(why.contains("cache-4 cannot hold the") && why.contains("maxmemory is 6.0 MiB"), why);
         scene.edit("patch", spec -> spec.setDemoteNode(null));
         scene.maintenances.awaitReady("patch", Reason.InMaintenance);
         assertFalse(scene.servesSlots("cache-4"));

@@ -231,7 +231,7 @@ class SlotsIT {
             maintenances.on("patch", "cache-1");
             NodeMaintenance refused = maintenances.awaitStalled("patch", Reason.InsufficientCapacity);
             String message = ConditionList.find(refused.getStatus().getConditions(), ConditionType.Stalled).orElseThrow().getMessage();
-            assertTrue(message.contains("CapacityAvailable") && message.contains("MiB of data must move") && message.contains("Raise maxmemory"), message);
+            assertTrue( message.contains("MiB of data must move") && message.contains("Raise maxmemory"), message);
             assertNull(refused.getStatus().getSnapshot());
             assertEquals(before, cluster.placement());
             assertEquals(keys, cluster.keys());

@@ -30,6 +30,7 @@ final class Administrator implements Oracle {
 
     private static final String NEW_PASSWORD = "ACL SETUSER default";
     private static final Pattern COMMAND = Pattern.compile("kubectl (delete|describe) pod (\\S+) -n cache");
+    private static final Pattern NEXT_STEP = Pattern.compile("For the next step, see kubectl describe rnm (\\S+)");
     private static final Pattern MEET = Pattern.compile("on (\\S+): CLUSTER MEET (\\S+)");
 
     private static final Pattern FORCE = Pattern.compile("CLUSTER FAILOVER (FORCE|TAKEOVER) on ([a-z]+-[0-9]+)");
@@ -103,9 +104,19 @@ final class Administrator implements Oracle {
                 + done.or(this::removeBudgets).or(this::repairServers).orElseGet(this::cancel));
     }
 
+    /** Returns the refusal, followed by the status to which the refusal refers for the next step. */
+    private String read(Refusals.Held held) {
+        return held.message()
+                + NEXT_STEP.matcher(held.message()).results().findFirst()
+                        .flatMap(found -> run.maintenances().stream().filter(m -> m.getMetadata().getName().equals(found.group(1))).findFirst())
+                        .flatMap(m -> run.namespace.condition(m.getMetadata().getName(), ConditionType.Ready))
+                        .map(ready -> "\n" + ready.getMessage())
+                        .orElse("");
+    }
+
     private Optional<String> follow(Refusals.Held held) {
         TrueCluster cluster = run.clusterOf(held.pod());
-        String message = held.message();
+        String message = read(held);
         Optional<String> outside = podToJoin(held);
         if (outside.isPresent()) {
             return outside.flatMap(pod -> join(cluster, pod, message));
@@ -282,7 +293,7 @@ final class Administrator implements Oracle {
 
     private Optional<String> podToJoin(Refusals.Held held) {
         TrueCluster cluster = run.clusterOf(held.pod());
-        String message = held.message();
+        String message = read(held);
         return cluster.pods().stream()
                 .filter(pod -> !pod.equals(held.pod())
                         && cluster.servers.up(pod)

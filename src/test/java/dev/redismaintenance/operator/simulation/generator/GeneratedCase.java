@@ -117,6 +117,7 @@ public final class GeneratedCase {
                         new NoNeedlessCopies(run, refusals),
                         new OwnersLayoutStays(run),
                         new StatusIsTrue(run),
+ new MessagesAreClear(run, refusals),
                         verdicts,
                         repairs,
                         deleted,

@@ -12,6 +12,8 @@ public enum Rule {
     SAFE_POD_GOES,
     /** If only a person can end the hold of a pod, the operator's message says what that person has to do. */
     HOLD_NAMES_WAY_OUT,
+    /** A message is short apart from its commands, begins with the cause, and quotes no other status. */
+    MESSAGES_ARE_CLEAR,
     NO_NEEDLESS_MIGRATION,
     NO_NEEDLESS_BORROWING,
     /**

@@ -22,9 +22,9 @@ import java.util.stream.Stream;
  */
 final class WaitCircles {
     private static final Pattern MAINTENANCE =
-            Pattern.compile("(?:waiting for|after|stays until|has left for|\\),) NodeMaintenance ([a-z0-9-]+)");
+            Pattern.compile("(?:(?<=after )|(?=NodeMaintenance \\S+ \\(pod \\S+\\) goes first))NodeMaintenance ([a-z0-9-]+)");
     private static final Pattern CLOSED_POD =
-            Pattern.compile("waiting for ([a-z0-9-]+), which cannot take over [^:]*: it is in maintenance");
+            Pattern.compile("([a-z0-9-]+)(?: \\(\\d+ of \\d+\\))? cannot take over from \\S+ yet: it is in maintenance");
     /**
      * A circle counts only after each of its maintenances has been planned this many more times. Different
      * reconciliation passes plan the maintenances, so one of the messages may be outdated.
@@ -69,7 +69,7 @@ final class WaitCircles {
     }
 
     private static Stream<String> names(Pattern pattern, String message) {
-        return message.contains(" for ") || message.contains(" after ") || message.contains(" until ")
+        return message.contains(" goes first") || message.contains(" after ") || message.contains(" yet: ")
                 ? pattern.matcher(message).results().map(match -> match.group(1))
                 : Stream.empty();
     }

@@ -31,10 +31,10 @@ class WaitCirclesTest {
         List<NodeMaintenance> all = List.of(
                 saying(
                         "n2-cache-3",
-                        "waiting for cache-0, which cannot take over from cache-3 yet: it is in maintenance"),
+                        "cache-0 cannot take over from cache-3 yet: it is in maintenance"),
                 saying(
                         "n2-cache-0",
-                        "NoOtherOperation: waiting for NodeMaintenance n2-cache-3 (pod cache-3), which changes this cluster first"));
+                        "NodeMaintenance n2-cache-3 (pod cache-3) goes first, because it changes this cluster too"));
         Map<String, Mark> marks = Map.of("cache-0", new Mark("n2-cache-0", "", "", "snapshot", false));
 
         for (int pass = 0; pass < 10; pass++) {
