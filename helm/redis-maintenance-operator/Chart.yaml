@@ -2,8 +2,8 @@ apiVersion: v2
 name: redis-maintenance-operator
 description: Maintenance mode for Redis and Valkey clusters on Kubernetes
 type: application
-version: 0.2.0
-appVersion: "0.2.0"
+version: 0.3.0
+appVersion: "0.3.0"
 # ValidatingAdmissionPolicy
 kubeVersion: ">=1.30.0-0"
 keywords: [redis, valkey, cluster, maintenance, drain, operator]

@@ -24,7 +24,7 @@ spec:
           labelSelector: { matchLabels: { app.kubernetes.io/name: redis-maintenance-operator, app.kubernetes.io/instance: redis-maintenance-operator } }
       containers:
         - name: operator
-          image: redis-maintenance-operator:0.2.0
+          image: redis-maintenance-operator:0.3.0
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false

@@ -6,7 +6,7 @@ metadata:
   labels:
     app.kubernetes.io/name: redis-maintenance-operator
     app.kubernetes.io/instance: redis-maintenance-operator
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
 rules:
   - { apiGroups: [""], resources: [nodes], verbs: [list, watch] }
 ---
@@ -17,7 +17,7 @@ metadata:
   labels:
     app.kubernetes.io/name: redis-maintenance-operator
     app.kubernetes.io/instance: redis-maintenance-operator
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
 roleRef: { apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: redis-maintenance-operator-nodes }
 # kustomize adds the namespace of the ServiceAccount, also one that an overlay has changed.
 subjects: [{ kind: ServiceAccount, name: redis-maintenance-operator }]

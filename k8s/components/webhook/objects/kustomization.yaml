@@ -2,4 +2,4 @@
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources: [webhook.yaml, webhook-rbac.yaml, webhook-policy.yaml]
-labels: [{ pairs: { app.kubernetes.io/name: redis-maintenance-operator, app.kubernetes.io/instance: redis-maintenance-operator, app.kubernetes.io/version: 0.2.0 } }]
+labels: [{ pairs: { app.kubernetes.io/name: redis-maintenance-operator, app.kubernetes.io/instance: redis-maintenance-operator, app.kubernetes.io/version: 0.3.0 } }]
