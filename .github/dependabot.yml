@@ -17,6 +17,9 @@ updates:
         update-types: ["version-update:semver-minor"]
       - dependency-name: "io.fabric8:*"
         update-types: ["version-update:semver-minor"]
+      # That line of Quarkus is built for Netty 4.1.
+      - dependency-name: "io.netty:*"
+        update-types: ["version-update:semver-minor"]
 
   - package-ecosystem: github-actions
     directory: /

@@ -93,11 +93,16 @@ jobs:
       - uses: helm/kind-action@ef37e7f390d99f746eb8b610417061a60e82a6cc # v1.14.0
         with:
           install_only: true
+          # The action's default brings Kubernetes 1.35.0, where an unready pod stops the update of a Parallel StatefulSet.
+          # This version of kind brings Kubernetes 1.37.0.
+          version: v0.33.0
+          kubectl_version: v1.37.0
       - run: sudo apt-get update && sudo apt-get install -y --no-install-recommends skopeo
       - run: hack/release/extract.sh
       - uses: anchore/scan-action@e1165082ffb1fe366ebaf02d8526e7c4989ea9d2 # v7.4.0
         with:
           image: docker-archive:target/dist/image.tar
+          config: .grype.yaml
           severity-cutoff: high
           only-fixed: true
           output-format: table

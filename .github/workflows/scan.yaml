@@ -1,5 +1,6 @@
 # This workflow has not run on GitHub yet; only actionlint has checked it.
-# It fails for a high or critical vulnerability that has a fix: in the image of the main branch, or in that of the latest release.
+# It fails for a high or critical vulnerability that has a fix, in the image of the main branch or of the latest release.
+# The exceptions are in .grype.yaml.
 name: scan
 
 on:
@@ -28,6 +29,7 @@ jobs:
       - uses: anchore/scan-action@e1165082ffb1fe366ebaf02d8526e7c4989ea9d2 # v7.4.0
         with:
           image: docker:localhost/operator:main
+          config: .grype.yaml
           severity-cutoff: high
           only-fixed: true
           output-format: table
@@ -37,6 +39,9 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 20
     steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
       - name: Find the latest release
         id: latest
         env:
@@ -48,6 +53,7 @@ jobs:
         if: steps.latest.outputs.version != ''
         with:
           image: registry:${{ vars.IMAGE_REPOSITORY }}:${{ steps.latest.outputs.version }}
+          config: .grype.yaml
           severity-cutoff: high
           only-fixed: true
           output-format: table

@@ -1,6 +1,7 @@
 # mvn -DskipTests package, then docker build -f src/main/docker/Dockerfile -t redis-maintenance-operator .
 # The base has its package database and gets its updates. make image needs neither a daemon nor a registry.
-ARG BASE=eclipse-temurin:25-jre
+# The tag names Ubuntu 24.04, because 26.04 adds the Go program pebble, which the operator does not need and which has failed scans.
+ARG BASE=eclipse-temurin:25-jre-noble
 FROM ${BASE}
 WORKDIR /app
 COPY target/quarkus-app/ /app/
