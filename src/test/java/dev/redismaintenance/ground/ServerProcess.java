@@ -39,6 +39,7 @@ final class ServerProcess {
         arguments = new ArrayList<>(List.of("--bind", address, "--bind-source-addr", address,
                 "--port", String.valueOf(ReadinessProbe.PORT), "--cluster-enabled", "yes", "--protected-mode", "no",
                 "--dir", directory.toString(), "--daemonize", "no"));
+        arguments.addAll(ClusterBus.argumentsOf(program));
         arguments.addAll(containerArguments);
         launch();
     }
