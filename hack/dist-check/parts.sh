@@ -114,9 +114,10 @@ upgrade_with() { # COMMAND...
 
 verdict() { await "the cluster is $1" kubectl wait -n cache protectedcluster/cache --for="condition=$1" --timeout=5s; }
 
-# Version 0.1.0 begins the maintenance of a drain. This version ends it, and then holds a drain itself.
-upgrade_during_drain() { # COMMAND...
-  operator_runs 0.1.0
+# The earlier version begins the maintenance of a drain. The new version ends that maintenance, and then holds a drain itself.
+upgrade_during_drain() { # EARLIER_VERSION COMMAND...
+  operator_runs "$1"
+  shift
   start_traffic
   protect
   verdict Protected
@@ -124,7 +125,7 @@ upgrade_during_drain() { # COMMAND...
   upgrade_with "$@"
   typed kubectl get validatingwebhookconfiguration $operator-webhook-held
   end_automatic worker-2
-  # Version 0.1.0 lacks the condition Resilient, so the verdict after it is this version's.
+  # Version 0.1.0 never writes the condition Resilient, so this wait keeps its old condition Protected from passing the next check.
   verdict Resilient
   verdict Protected
   begin_automatic worker-3
@@ -132,20 +133,25 @@ upgrade_during_drain() { # COMMAND...
   stop_traffic
 }
 
-manifest-from-76956e47() {
-  typed kubectl apply -f dist-76956e47/install.yaml
-  upgrade_during_drain kubectl apply -f dist/install.yaml
+manifest_from() { # COMMIT VERSION
+  typed kubectl apply -f "dist-$1/install.yaml"
+  upgrade_during_drain "$2" kubectl apply -f dist/install.yaml
   uninstall manifest
 }
 
-chart-from-76956e47() {
-  typed helm install "${release[@]}" dist-76956e47/$operator-0.1.0.tgz --create-namespace \
+chart_from() { # COMMIT VERSION
+  typed helm install "${release[@]}" "dist-$1/$operator-$2.tgz" --create-namespace \
     --set automatic.enabled=true,automatic.webhook.enabled=true
-  upgrade_during_drain helm upgrade "${release[@]}" "$chart" --reset-then-reuse-values
+  upgrade_during_drain "$2" helm upgrade "${release[@]}" "$chart" --reset-then-reuse-values
   uninstall chart
 }
 
-# This version maintains a drained worker, and then a primary that has given its slots away.
+manifest-from-ba9cb2e7() { manifest_from ba9cb2e7 0.2.0; }
+chart-from-ba9cb2e7() { chart_from ba9cb2e7 0.2.0; }
+manifest-from-76956e47() { manifest_from 76956e47 0.1.0; }
+chart-from-76956e47() { chart_from 76956e47 0.1.0; }
+
+# Upgrades from this commit twice: while a worker is drained, and while a primary has given its slots away.
 upgrade-6dd4899() {
   install_earlier 6dd4899 nodeName.allowed=true
   start_traffic
@@ -164,7 +170,7 @@ upgrade-6dd4899() {
   uninstall chart
 }
 
-# This version has no webhook, so a closed budget holds the drain of its automatic maintenance.
+# The operator of this commit has no webhook, so a closed budget holds the drain of its automatic maintenance.
 upgrade-498532b() {
   kubectl get -n cache poddisruptionbudget cache -o json | jq 'del(.status, .metadata.resourceVersion, .metadata.uid)' >own-budget.json
   typed kubectl delete -f own-budget.json

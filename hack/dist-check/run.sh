@@ -1,13 +1,13 @@
 #!/usr/bin/env bash
 # Tries a release as a new user would: it clones the last commit by a file:// address, runs make dist there, and installs those files
 # in a real cluster (hack/cluster, root). It works in a directory outside the checkout.
-#   DIST_CHECK_PARTS   some of: manifest chart manifest-from-76956e47 chart-from-76956e47 upgrade-6dd4899 upgrade-498532b (default: all)
-#   DIST_CHECK_DIR     a directory that stays; a later run uses the release in it again (default: a temporary one)
+#   DIST_CHECK_PARTS   some of the parts that the variable "all" lists below (default: all of them)
+#   DIST_CHECK_DIR     a directory that keeps the built release for later runs (default: a temporary directory)
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 . "$here/../common.sh"
 checkout=$(realpath "$here/../..")
-all="manifest chart manifest-from-76956e47 chart-from-76956e47 upgrade-6dd4899 upgrade-498532b"
+all="manifest chart manifest-from-ba9cb2e7 chart-from-ba9cb2e7 manifest-from-76956e47 chart-from-76956e47 upgrade-6dd4899 upgrade-498532b"
 read -ra parts <<<"${DIST_CHECK_PARTS:-$all}"
 for part in "${parts[@]}"; do [[ " $all " == *" $part "* ]] || die "DIST_CHECK_PARTS has '$part', which is none of: $all"; done
 export CLUSTER_NAME=${CLUSTER_NAME:-dist}
@@ -18,7 +18,7 @@ work=${DIST_CHECK_DIR:-$(mktemp -d)}
 mkdir -p "$work"
 cd "$work"
 
-# The clone is removed afterwards, so no later step can use more of it than the release and the client of the end-to-end tests.
+# Only the release and the client of the end-to-end tests are kept. The clone is removed, so that no later step can depend on its files.
 build_release() {
   rm -rf clone traffic
   git clone -q "file://$checkout" clone
@@ -46,7 +46,7 @@ build_earlier() { # COMMIT
   CLUSTER_IMAGES+=" $tar"
 }
 
-# The earlier release keeps its own version as the image's tag, so the upgrade has to change the image without any help.
+# The earlier release keeps its own version as the image's tag, so the files of the new release must change the image.
 build_earlier_release() { # COMMIT
   local kept=$cache/dist-check/dist-$1
   if [ ! -d "$kept" ]; then
@@ -68,6 +68,8 @@ CLUSTER_IMAGES="$PWD/dist/image.tar $("$checkout/hack/cluster/images.sh" localho
 for part in "${parts[@]}"; do
   if [[ $part == upgrade-* ]]; then build_earlier "${part#upgrade-}"; fi
 done
-if [[ ${parts[*]} == *-from-76956e47* ]]; then build_earlier_release 76956e47; fi
+for commit in ba9cb2e7 76956e47; do
+  if [[ ${parts[*]} == *-from-$commit* ]]; then build_earlier_release "$commit"; fi
+done
 export CLUSTER_IMAGES
 "$checkout/hack/cluster/cluster.sh" run "$here/parts.sh" "${parts[@]}"

@@ -15,7 +15,7 @@ start_servers() {
 
 in_sync() { [ "$(servers | grep -c master_link_status:up)" = 3 ]; }
 
-# Prints each server's id, role, primary, slots and settings. The setting replicaof has an address, which changes with the pod.
+# Prints each server's id, role, primary, slots and settings. The setting replicaof is left out, because its address changes with the pod.
 servers() {
   local pod
   for pod in $(kubectl get pods -n cache -l app=cache --field-selector=status.phase=Running -o name); do
