@@ -17,5 +17,7 @@ trap 'kill $!; wait; exit 1' INT TERM
 wait $!
 
 # Java replaces this shell, so that a signal reaches the tool and it stops its servers.
-exec java -Djava.util.logging.manager=org.jboss.logmanager.LogManager \
+# Maven prefers JAVA_HOME too. Netty 4.1 uses sun.misc.Unsafe, about which Java 25 warns unless the access is allowed.
+exec "${JAVA_HOME:+$JAVA_HOME/bin/}java" --sun-misc-unsafe-memory-access=allow \
+  -Djava.util.logging.manager=org.jboss.logmanager.LogManager \
   -cp "target/test-classes:target/classes:$(cat target/tools.classpath)" "$@"
