@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# The scripts beside this file source it for their messages and their cache.
+# The scripts in this folder source this file for their messages and their cache.
 
 # shellcheck disable=SC2034 # The scripts that source this file read it.
 cache=${REDIS_MAINTENANCE_CACHE:-$HOME/.cache/redis-maintenance}
@@ -8,7 +8,7 @@ say() { printf '%s\n' "$*" >&2; }
 die() { say "${0##*/}: $*"; exit 1; }
 
 # missing SENTENCE : says what is not there and how to get it. Under tools.sh the sentence goes into the summary.
-# A script that has called it ends with the status $incomplete, which tools.sh tells apart from a failure.
+# A script that has called this function ends with the status $incomplete, which tools.sh tells apart from a failure.
 # shellcheck disable=SC2034
 incomplete=3
 missing() {
@@ -27,5 +27,5 @@ lock() {
 # at_least VERSION LOWEST
 at_least() { [ "$(printf '%s\n' "$1" "$2" | sort -V | head -1)" = "$2" ]; }
 
-# project_version : prints the version in pom.xml, which is the source of every other one.
+# project_version : prints the version in pom.xml, from which every other file takes its version.
 project_version() { sed -n 's|^  <version>\(.*\)</version>|\1|p' "$(dirname "${BASH_SOURCE[0]}")/../pom.xml"; }

@@ -2,7 +2,7 @@
 # Writes a release into target/dist. Every file gets the version of pom.xml. The script needs a JDK, Maven and kubectl, but no root.
 #   IMAGE_NAME   the image that install.yaml and the chart run (default redis-maintenance-operator); without a tag it gets the version
 #   DIST_URL     the address of the folder from which krew downloads the plugin; without it, krew needs --archive
-#   DIST_IMAGE   whether the release has the image as image.tar (default: true on Linux, which alone can build it)
+#   DIST_IMAGE   whether the release has the image as image.tar (default: true on Linux; other systems cannot build the image)
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 . hack/common.sh
@@ -47,7 +47,7 @@ find_tools() {
 
 sha256() { if command -v sha256sum >/dev/null; then sha256sum "$@"; else shasum -a 256 "$@"; fi; }
 
-# GNU tar gets options that make equal files give an equal archive. The tar of macOS must leave out its "._" files.
+# With these options, GNU tar writes the same archive for the same files. The tar of macOS must leave out its "._" files.
 archive() { # FILE DIR ENTRY...
   local file=$1 options=(--format=ustar)
   shift
@@ -87,7 +87,7 @@ chart() {
   while IFS= read -r ignored; do rm "$to/$ignored"; done <"$from/.helmignore"
   cp LICENSE "$to/"
   sed -e "s|^version: .*|version: $version|" -e "s|^appVersion: .*|appVersion: \"$version\"|" "$from/Chart.yaml" >"$to/Chart.yaml"
-  # The tag stays empty where it is the version. Otherwise helm upgrade --reuse-values would keep this release's image for ever.
+  # image.tag stays empty if the tag is the version. Otherwise helm upgrade --reuse-values would keep this release's image.
   [ "$tag" != "$version" ] || chart_tag=
   sed -e "s|^  repository: .*|  repository: \"$repository\"|" -e "s|^  tag: .*|  tag: \"$chart_tag\"|" \
     "$from/values.yaml" >"$to/values.yaml"

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Builds the operators of earlier versions from the git history, into the cache where SideBySideIT looks for them.
-# The cache keeps them, because their commits never change.
+# The cache keeps the built operators, because their commits never change.
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 . "$here/common.sh"

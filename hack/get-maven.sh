@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Unpacks the Maven that the build needs, and prints the folder of its mvn. Any other Maven downloads it, with the user's mirrors.
+# Unpacks the Maven that the build needs, and prints the folder of its mvn. The installed Maven downloads it, with the user's mirrors.
 #   PATH=$(hack/get-maven.sh [VERSION]):$PATH
 set -euo pipefail
 . "$(dirname "${BASH_SOURCE[0]}")/common.sh"

@@ -8,7 +8,7 @@ list=hack/older-files.txt
 
 # A moved file would otherwise count as new, and make format would rewrite all of it.
 gone=$(grep -v '^#' "$list" | while IFS= read -r file; do [ -f "$file" ] || echo "  $file"; done)
-[ -z "$gone" ] || die "$list names files that do not exist. Correct the line of a moved file, and remove that of a deleted one:
+[ -z "$gone" ] || die "$list names files that do not exist. Correct the line of a moved file, and remove the line of a deleted file:
 $gone"
 
 # A script is recognised by its first line, since the kubectl plugin has no suffix.

@@ -22,11 +22,11 @@ with_skopeo() {
   local skopeo
   [ -f target/dist/image.tar ] || die "there is no target/dist/image.tar: start Docker, or set DIST_IMAGE=true on Linux"
   skopeo=$(conda_program skopeo skopeo) || die "skopeo is missing: $(conda_advice), put it on the PATH, or start Docker"
-  # skopeo would unpack the archive with its owners, which only root may do.
+  # skopeo would unpack the archive and restore the owners of its files, which only root may do.
   layout=$(mktemp -d)
   trap 'rm -rf "$layout"' EXIT
   tar -xf target/dist/image.tar --no-same-owner -C "$layout"
-  # The archive is unsigned and was built here, so skopeo needs no policy for signatures. conda-forge's package has none.
+  # The archive is unsigned and was built here, so skopeo needs no policy for signatures. conda-forge's package has no such policy.
   # shellcheck disable=SC2086
   "$skopeo" --insecure-policy copy ${PUSH_OPTIONS:-} "oci:$layout" "docker://$image"
 }

@@ -60,7 +60,7 @@ public class LettuceClient {
         });
         subscription.sync().ssubscribe(Workload.CHANNEL);
         if (Workload.RECOMMENDED) {
-            // Lettuce reconnects to the old address. A repeated SSUBSCRIBE goes to the slot's owner, and changes nothing otherwise.
+            // Lettuce reconnects to the old address. Repeating SSUBSCRIBE reaches the slot's new owner, and is harmless.
             Workload.repeat("subscribe", n -> subscription.async().ssubscribe(Workload.CHANNEL));
         }
     }

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # shellcheck disable=SC2034 # The scripts that source this file read its variables.
-# Names the image that waits for its release. The scripts beside this file source it.
+# Names the candidate, which is the image that is built but not yet published. The scripts beside this file source it.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 . hack/common.sh

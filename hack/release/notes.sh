@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Prints the section of CHANGELOG.md for the version of pom.xml.
-#   notes.sh ADDRESS    ADDRESS shows the repository's files; relative links get it, because the notes are read outside the repository
+#   notes.sh ADDRESS    ADDRESS is put before each relative link, because the notes are read outside the repository
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 . hack/common.sh

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Copies the candidate unchanged to the registry that install.yaml names, signs it, and prints NAME@DIGEST. The caller has logged in.
-#   publish.sh [OPTION...]    the options go to cosign sign; without any, it signs with the identity of the workflow
+#   publish.sh [OPTION...]    the options go to cosign sign; without options, cosign signs with the identity of the workflow
 . "$(dirname "${BASH_SOURCE[0]}")/candidate.sh"
 [[ $image == */* ]] || die "the image $image names no registry: set IMAGE_NAME=REGISTRY/redis-maintenance-operator for make dist"
 type -P cosign >/dev/null || die "cosign is missing: put it on the PATH"

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** An upgrade from the last release without ProtectedCluster adds the resource, and uninstalling removes it. kubectl plays the operator. */
+/** An upgrade from a release without ProtectedCluster adds its CRD, and uninstalling removes the CRD. kubectl imitates the operator. */
 class ProtectedClusterInstallIT {
     private static final String RELEASED = "src/test/resources/released/e41ebef5-";
     private static final String OVERLAY = "k8s/overlays/cluster-webhook";
@@ -90,7 +90,7 @@ class ProtectedClusterInstallIT {
         assertOnlyLeft(List.of("customresourcedefinition.apiextensions.k8s.io/nodemaintenances.redis-maintenance.dev"));
     }
 
-    /** The label by which Argo CD tracks objects can reach a verdict through {@code createdObjects.labels}. */
+    /** Argo CD tracks objects by a label. The value {@code createdObjects.labels} can put that label on a ProtectedCluster. */
     @Test
     void argo_cd_sees_no_drift_in_a_verdict_even_if_it_has_the_label_of_the_application() throws Exception {
         try (ArgoCd argoCd = new ArgoCd()) {
@@ -148,7 +148,7 @@ class ProtectedClusterInstallIT {
         return allowed;
     }
 
-    /** A new definition would show the objects that the deletion of the old one had left in etcd. */
+    /** If the deletion of the CRD had left objects in etcd, creating the CRD again would show them. */
     private void assertOnlyLeft(List<String> expected) throws Exception {
         String all = "kubectl get --all-namespaces -o name customresourcedefinitions,validatingwebhookconfigurations,"
                 + "validatingadmissionpolicies,validatingadmissionpolicybindings,clusterroles,clusterrolebindings,roles,rolebindings,"

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Helm installs a released chart, and upgrades it with {@code --reuse-values}. The API server is its own, as the chart has the CRD. */
+/** Helm installs a released chart, and upgrades it with {@code --reuse-values}. Each case has its own API server for the chart's CRD. */
 class UpgradeIT {
     private static final String HOME = "redis-maintenance";
     private static final String NAMESPACE = "default";

@@ -59,7 +59,7 @@ class UpgradeValuesTest {
         }
     }
 
-    /** The resources are the only defaults that have changed. */
+    /** The test sets the value {@code resources}, because no other default has changed since those releases. */
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
@@ -94,7 +94,7 @@ class UpgradeValuesTest {
         assertEquals(Chart.documents(Chart.render(Chart.NAME, "cache", values)), Chart.documents(rendered));
     }
 
-    /** A new value that may be left empty has to accept null, which an empty key is in YAML, and which Helm keeps in an upgrade. */
+    /** YAML reads an empty key as null, and Helm keeps that null in an upgrade. So a value that may be left empty has to accept null. */
     @Test
     void the_schema_accepts_null_for_every_value_whose_default_is_empty() {
         Map<String, Object> schema = Chart.read("values.schema.json");
@@ -102,7 +102,8 @@ class UpgradeValuesTest {
 
         findRefusedNulls("", Chart.read("values.yaml"), schema, (Map<?, ?>) schema.get("definitions"), refused);
 
-        // no release could be installed with this null, and it must not grant access to all namespaces by mistake
+        // No release has accepted null for watchNamespaces. Accepting null could grant access to all namespaces by
+        // mistake.
         assertEquals(List.of("watchNamespaces"), refused);
     }
 

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The webhook's objects from installation to removal. kubectl writes to them with the operator's account, as the operator does. */
+/** Follows the webhook's objects from installation to removal. kubectl imitates the operator's writes, with the operator's account. */
 class WebhookInstallIT {
     private static final String OVERLAY = "k8s/overlays/cluster-webhook";
     private static final String AS_OPERATOR =
@@ -83,7 +83,7 @@ class WebhookInstallIT {
         }
     }
 
-    /** Flux compares with a server-side dry run, as the first does. Argo CD applies like the second by default. */
+    /** Flux compares and applies on the server's side. Argo CD applies on the client's side by default. */
     @ParameterizedTest
     @ValueSource(strings = {"--server-side", ""})
     void what_the_operator_writes_is_no_difference_and_survives_the_next_apply(String mode) throws Exception {
@@ -99,7 +99,7 @@ class WebhookInstallIT {
         assertNothingLeft();
     }
 
-    /** The patch stands for the admissions enforcer of AKS, which has edited an installation without the annotation. */
+    /** The patch imitates the admissions enforcer of AKS, which edits a webhook configuration unless an annotation forbids that. */
     @Test
     void a_selector_that_aks_has_extended_conflicts_until_one_forced_apply() throws Exception {
         String apply = "kubectl apply --server-side -k " + OVERLAY;

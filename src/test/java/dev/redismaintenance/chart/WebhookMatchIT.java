@@ -25,8 +25,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /**
- * Which requests a real API server sends to the webhook of the chart. The Service is left out, so that nothing is contacted, and with
- * {@code failurePolicy: Fail} each request that would be sent ends with an error.
+ * Checks which requests a real API server sends to the chart's webhook. The webhook has no Service and {@code failurePolicy: Fail}. So a
+ * request ends with an error exactly when the API server tries to send it.
  */
 class WebhookMatchIT {
     private static final String CONTROLLER = "system:serviceaccount:kube-system:statefulset-controller";
@@ -185,7 +185,7 @@ class WebhookMatchIT {
                 .toList();
     }
 
-    /** Admission comes before the pod is looked up, so a missing pod shows the way of a real eviction and stops nothing. */
+    /** The API server calls the webhook before it looks the pod up. So the test evicts a missing pod, which stops nothing. */
     private static boolean operatorsEvictionFails(String namespace, String pod, String query) {
         String path = "/api/v1/namespaces/" + namespace + "/pods/" + pod + "/eviction" + query;
         var eviction = new EvictionBuilder()
@@ -204,7 +204,7 @@ class WebhookMatchIT {
         });
     }
 
-    /** A dry run in the body is a real request for admission: only the query sets {@code request.dryRun}. */
+    /** Only the URL's query sets {@code request.dryRun}. An eviction with a dry run in its body reaches the webhook as a real request. */
     private static boolean evictionFails(String user, String namespace, String pod) {
         return fails(
                 user,
