@@ -179,6 +179,20 @@ abstract class ApiServerContract {
     }
 
     @Test
+    void aListLeavesOutTheLabelValuesThatItsSelectorExcludes() {
+        Map.of("a", Map.of("size", "small"), "b", Map.of("size", "large"), "c", Map.of("app", "x")).forEach((name, labels) ->
+                client.resource(config(Map.of()).edit().editMetadata().withName(name).withLabels(labels).endMetadata().build()).create());
+        var maps = client.configMaps().inNamespace(namespace);
+
+        assertEquals(List.of("a"), names(maps.withLabel("size").withLabelNotIn("size", "large").list().getItems()));
+        assertEquals(List.of("c"), names(maps.withLabelNotIn("size", "large", "small").list().getItems()));
+    }
+
+    private static List<String> names(List<ConfigMap> maps) {
+        return maps.stream().map(map -> map.getMetadata().getName()).toList();
+    }
+
+    @Test
     void aBoundPodStaysUntilItsKubeletDeletesItWithoutGrace() {
         Pod pod = client.resource(pod("worker-1")).create();
         pods().withGracePeriod(20).delete();

@@ -32,7 +32,7 @@ final class EmbeddedDispatcher extends KubernetesCrudDispatcher {
         if (request.method() == HttpMethod.GET) {
             return request.getPath().startsWith("/version")
                     ? answer(200, "{\"major\":\"1\",\"minor\":\"34\",\"gitVersion\":\"v1.34.0-embedded\"}")
-                    : super.dispatch(request);
+                    : NotInSelector.of(ApiPath.of(request.getPath())).map(this::list).orElseGet(() -> super.dispatch(request));
         }
         ApiPath path = ApiPath.of(request.getPath());
         String body = Optional.ofNullable(request.getUtf8Body()).orElse("");
@@ -45,6 +45,11 @@ final class EmbeddedDispatcher extends KubernetesCrudDispatcher {
                 default -> answer(405, "");
             };
         }
+    }
+
+    private MockResponse list(NotInSelector selector) {
+        ObjectNode list = EmbeddedObjects.read(handleGet(selector.requestForMock()).getBody().readUtf8());
+        return answer(200, selector.filter(list).toString());
     }
 
     private MockResponse create(ApiPath path, ObjectNode object) {
