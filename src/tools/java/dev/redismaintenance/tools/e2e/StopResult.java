@@ -40,10 +40,10 @@ record StopResult(StopCase stop, List<Run> runs) {
         if (effects().anyMatch(effect -> !effect.restored() && !effect.moved())) {
             found.add("the roles are not as before");
         }
-        median(gaps())
+        gaps().median()
                 .filter(gap -> gap.compareTo(LONGEST_PAUSE) > 0)
                 .ifPresent(gap -> found.add("writes wait for " + Table.text(gap)));
-        median(times())
+        times().median()
                 .filter(time -> stop == StopCase.EVICTION && time.compareTo(LONGEST_RELEASE) > 0)
                 .ifPresent(time -> found.add("the release takes " + Table.text(time)));
         return found.stream().map(text -> stop.text() + ": " + text).toList();
@@ -56,13 +56,13 @@ record StopResult(StopCase stop, List<Run> runs) {
     }
 
     String line() {
-        boolean judged = !gaps().isEmpty();
+        boolean judged = gaps().median().isPresent();
         return Table.cells(
                 stop.text(),
                 runs.size(),
                 runs.get(runs.size() - 1).outcome().what(),
-                spread(times()),
-                spread(gaps()),
+                times().text(),
+                gaps().text(),
                 judged ? effects().mapToLong(Effect::lost).sum() : "",
                 judged ? effects().mapToLong(effect -> effect.client().failed()).sum() : "",
                 judged ? Table.yes(effects().allMatch(Effect::restored)) : "");
@@ -72,22 +72,11 @@ record StopResult(StopCase stop, List<Run> runs) {
         return runs.stream().flatMap(run -> run.effect().stream());
     }
 
-    private List<Duration> gaps() {
-        return effects().map(effect -> effect.client().gap()).sorted().toList();
+    private Spread<Duration> gaps() {
+        return Spread.ofTimes(effects().map(effect -> effect.client().gap()));
     }
 
-    private List<Duration> times() {
-        return runs.stream().map(run -> run.outcome().took()).sorted().toList();
-    }
-
-    private static Optional<Duration> median(List<Duration> sorted) {
-        return sorted.stream().skip(sorted.size() / 2).findFirst();
-    }
-
-    private static String spread(List<Duration> sorted) {
-        String range = sorted.size() < 2
-                ? ""
-                : " (" + Table.text(sorted.get(0)) + " to " + Table.text(sorted.get(sorted.size() - 1)) + ")";
-        return median(sorted).map(Table::text).orElse("") + range;
+    private Spread<Duration> times() {
+        return Spread.ofTimes(runs.stream().map(run -> run.outcome().took()));
     }
 }
