@@ -2,6 +2,7 @@ package dev.redismaintenance.tools.e2e;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +33,20 @@ class WorkloadResultTest {
     void a_workload_without_a_recent_success_has_stopped() {
         assertEquals("**stopped**", until(7000, "script").text());
         assertEquals("**stopped**", until(7000, "message").text());
+    }
+
+    @Test
+    void node_redis_may_reject_one_write_at_each_of_the_two_handovers() {
+        assertEquals(0, violationsOfNodeRedis(2));
+        assertEquals(1, violationsOfNodeRedis(3));
+    }
+
+    private static int violationsOfNodeRedis(long errors) {
+        Map<String, WorkloadResult> writes = Map.of("write", new WorkloadResult(errors, Duration.ZERO, true));
+        ClientResult.Program program = new ClientResult.Program("node-redis 6.4.0", true, writes, 0);
+        return new ClientResult(ClientCase.HANDOVER, List.of(program), Optional.empty())
+                .violations()
+                .size();
     }
 
     @Test

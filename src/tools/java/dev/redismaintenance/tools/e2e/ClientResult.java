@@ -11,6 +11,12 @@ import java.util.stream.Collectors;
  * @param staleClients the message of that condition when the maintenance became Ready
  */
 record ClientResult(ClientCase tried, List<Program> programs, Optional<String> staleClients) {
+    /**
+     * node-redis closes its connection to a former primary, and rejects a command that still waits on that connection
+     * ({@code docs/clients.md}). A maintenance has two handovers, so this can happen twice.
+     */
+    private static final int TOLERATED_ERRORS_OF_NODE_REDIS = 2;
+
     /** @param lost the number of acknowledged writes that the list lacks */
     record Program(String library, boolean recommended, Map<String, WorkloadResult> workloads, long lost) {}
 
@@ -23,7 +29,8 @@ record ClientResult(ClientCase tried, List<Program> programs, Optional<String> s
 
     private static boolean isViolation(Program program) {
         WorkloadResult writes = program.workloads().get("write");
-        return program.lost() > 0 || (program.recommended() && (writes.errors() > 0 || !writes.recovered()));
+        int tolerated = program.library().startsWith("node-redis") ? TOLERATED_ERRORS_OF_NODE_REDIS : 0;
+        return program.lost() > 0 || (program.recommended() && (writes.errors() > tolerated || !writes.recovered()));
     }
 
     /** Returns one table for each workload, with a column for each case. */
