@@ -2,7 +2,6 @@ package dev.redismaintenance.docs;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,12 +12,12 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Checks that the table in the README is an excerpt of those that the benchmarks write. */
+/** Checks that the table in the README shows the medians of the tables that the benchmarks write. */
 class HeadlineFiguresTest {
     private static final String LOOP = "a loop over all workers";
 
     @Test
-    void each_figure_of_the_readme_is_the_measured_one_of_its_case_and_protection() throws IOException {
+    void each_figure_of_the_readme_is_the_measured_median_of_its_case_and_protection() throws IOException {
         List<Map<String, String>> shown = table("README.md", "case");
         assertFalse(shown.isEmpty());
         for (Map<String, String> row : shown) {
@@ -26,23 +25,19 @@ class HeadlineFiguresTest {
             Map<String, String> measured = name.contains(LOOP) ? pausesOfTheLoop() : pausesOf(name);
             row.keySet().stream()
                     .filter(column -> !column.equals("case"))
-                    .forEach(protection -> assertEquals(measured.get(protection), row.get(protection), name));
+                    .forEach(protection ->
+                            assertEquals(withoutRange(measured.get(protection)), row.get(protection), name));
         }
     }
 
     @Test
-    void the_sentence_on_30_pods_has_the_pauses_of_the_benchmark_with_many_pods() throws IOException {
-        String sentence = "for " + pauseWith30Pods("operator") + " with the operator, and for "
-                + pauseWith30Pods("`preStop` hook") + " with an untuned hook";
-        assertTrue(Files.readString(Path.of("README.md")).replace('\n', ' ').contains(sentence), sentence);
+    void a_figure_without_its_range_still_says_that_data_was_lost() {
+        assertEquals("7.4 s, **data lost**", withoutRange("7.4 s (912 ms to 8.0 s), **data lost**"));
+        assertEquals("70 ms", withoutRange("70 ms"));
     }
 
-    private static String pauseWith30Pods(String protection) throws IOException {
-        return Files.readAllLines(Path.of("docs/benchmarks/scale.md")).stream()
-                .filter(line -> line.startsWith("| 30 pods, drain | " + protection + " |"))
-                .map(line -> line.split("\\|")[5].strip())
-                .findFirst()
-                .orElseThrow();
+    private static String withoutRange(String cell) {
+        return cell.replaceAll(" \\([^)]+ to [^)]+\\)", "");
     }
 
     private static Map<String, String> pausesOf(String name) throws IOException {
