@@ -32,7 +32,8 @@ if [[ $E2E_STORIES == *webhook* && ${E2E_CASES:-upgrade} == *upgrade* ]]; then s
 if [[ $E2E_STORIES == *holds* ]]; then servers+=(valkey/valkey:8.1); fi
 if [[ $E2E_STORIES == *restraint* && ${E2E_RESTRAINT_CASES:-no-masterauth} == *no-masterauth* ]]; then servers+=(redis:7.0); fi
 CLUSTER_IMAGES="${E2E_IMAGE_TAR:+$(realpath "$E2E_IMAGE_TAR")} $(hack/cluster/images.sh "${servers[@]}" | sort -u | tr '\n' ' ')"
-if [[ ($E2E_STORIES == *releases* && ${E2E_RELEASE_CASES:-upgrade} == *upgrade*) || ($E2E_STORIES == *cost* && ${E2E_COST_CASES:-earlier} == *earlier*) ]]; then
+if [[ ($E2E_STORIES == *releases* && ${E2E_RELEASE_CASES:-upgrade} == *upgrade*) ||
+  ($E2E_STORIES == *cost* && ${E2E_COST_CASES:-} == *earlier*) ]]; then
   export E2E_EARLIER_IMAGE=localhost/redis-maintenance-operator:earlier E2E_EARLIER_CHART=target/e2e-earlier/helm/redis-maintenance-operator
   hack/cluster/earlier-version.sh "${E2E_EARLIER_COMMIT:-76956e47}" "$E2E_EARLIER_IMAGE" target/e2e-earlier "${E2E_EARLIER_IMAGE_TAR:-}"
   CLUSTER_IMAGES+=" $PWD/target/e2e-earlier/earlier.tar"

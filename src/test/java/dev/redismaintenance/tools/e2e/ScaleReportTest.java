@@ -14,58 +14,78 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class ScaleReportTest {
-    private final Map<ScaleTrial, ScaleResult> results = new EnumMap<>(ScaleTrial.class);
+    private final Map<ScaleTrial, List<ScaleResult>> results = new EnumMap<>(ScaleTrial.class);
 
     @Test
-    void aDrainIsComparedWithTheHookAndItsReturnWithTheSample() {
-        results.put(ScaleTrial.SAMPLE_DRAIN, measured(7, 10, 50));
-        results.put(ScaleTrial.LARGE_DRAIN, measured(13, 31, 150));
-        results.put(ScaleTrial.LARGE_HOOK, measured(10, 0, 50));
+    void a_drain_that_is_slower_than_the_hook_is_reported_with_the_ratio_of_the_medians() {
+        put(ScaleTrial.SAMPLE_DRAIN, measured(7, 10, 50));
+        put(ScaleTrial.LARGE_DRAIN, measured(17, 15, 150), measured(40, 15, 150), measured(16, 15, 150));
+        put(ScaleTrial.LARGE_HOOK, measured(10, 0, 50));
 
         assertContains(
                 report(ScaleCase.LARGE_DRAIN).text(),
-                "| the drain, against the hook's | 1.30 times | 1.30 times | held |",
-                "| the return, against that of 6 pods | 3.00 times | 3.10 times | **missed** |",
-                "above the hook's | 100 ms | 100 ms | held |");
-        assertEquals(1, report(ScaleCase.LARGE_DRAIN).violations().size());
+                "| 30 pods, drain | operator | 3 | 17.0 s (16.0 s to 40.0 s) | 15.0 s | 150 ms |",
+                "| the drain, against the same drain with the hook | 1.7 | 3.0 |",
+                "| the return, against the return of 6 pods | 1.5 | 3.0 |");
+        assertEquals(List.of(), report(ScaleCase.LARGE_DRAIN).violations());
     }
 
     @Test
-    void aRestartOfThirtyPodsIsComparedPerPod() {
-        results.put(ScaleTrial.SAMPLE_RESTART, measured(60, 1, 50));
-        results.put(ScaleTrial.LARGE_RESTART, measured(360, 1, 151));
-        results.put(ScaleTrial.LARGE_HOOK, measured(10, 0, 50));
-
-        assertContains(
-                report(ScaleCase.LARGE_RESTART).text(),
-                "| 1.25 times | 1.20 times | held |",
-                "| 100 ms | 101 ms | **missed** |");
-    }
-
-    @Test
-    void aFailedTrialMissesTheBarsThatNeedIt() {
-        results.put(ScaleTrial.ONE_WORKER, measured(7, 10, 50));
-        results.put(ScaleTrial.TWO_WORKERS, new ScaleResult.Failed("not drained"));
+    void a_ratio_or_a_pause_far_above_the_measured_level_fails() {
+        put(ScaleTrial.LARGE_DRAIN, measured(31, 15, 601));
+        put(ScaleTrial.LARGE_HOOK, measured(10, 0, 50));
 
         assertEquals(
                 List.of(
-                        "workers: two workers without a common shard, operator: not drained",
-                        "workers: two workers without a common shard, against one: a trial failed"),
+                        "large-drain: 30 pods, drain: the median pause of writes is 601 ms, and the limit is 600 ms",
+                        "large-drain: the drain, against the same drain with the hook: 3.10, and the limit is 3.0"),
+                report(ScaleCase.LARGE_DRAIN).violations());
+    }
+
+    @Test
+    void a_restart_of_thirty_pods_is_compared_per_pod() {
+        put(ScaleTrial.SAMPLE_RESTART, measured(60, 1, 50));
+        put(ScaleTrial.LARGE_RESTART, measured(360, 1, 151));
+
+        assertContains(report(ScaleCase.LARGE_RESTART).text(), "| 1.2 | 2.0 |");
+    }
+
+    @Test
+    void one_failed_run_of_three_is_shown_and_fails_the_case() {
+        put(ScaleTrial.TWO_WORKERS, measured(7, 10, 50), new ScaleResult.Failed("not drained"), measured(7, 10, 50));
+
+        assertContains(report(ScaleCase.WORKERS).text(), "| operator | 2, and **1 failed** | 7.0 s |");
+        assertEquals(
+                List.of("workers: two workers without a common shard, operator: not drained"),
                 report(ScaleCase.WORKERS).violations());
     }
 
     @Test
-    void aCaseIsCompleteOnlyWithAllItsTrials() {
-        results.put(ScaleTrial.SAMPLE_HOOK, measured(3, 0, 50));
+    void a_case_is_complete_only_with_all_its_trials() {
+        put(ScaleTrial.SAMPLE_HOOK, measured(3, 0, 50));
         assertFalse(report(ScaleCase.SAMPLE).complete());
 
-        results.put(ScaleTrial.WARM_UP, measured(12, 20, 50));
-        results.put(ScaleTrial.SAMPLE_DRAIN, measured(7, 10, 50));
+        put(ScaleTrial.WARM_UP, measured(12, 20, 50));
+        put(ScaleTrial.SAMPLE_DRAIN, measured(7, 10, 50));
         assertTrue(report(ScaleCase.SAMPLE).complete());
     }
 
     @Test
-    void thePageHasAPlaceForEachCase() throws IOException {
+    void the_operator_and_the_hook_take_turns_on_one_layout_after_a_single_warm_up() {
+        assertEquals(
+                List.of(
+                        ScaleTrial.WARM_UP,
+                        ScaleTrial.SAMPLE_DRAIN,
+                        ScaleTrial.SAMPLE_DRAIN,
+                        ScaleTrial.LARGE_DRAIN,
+                        ScaleTrial.LARGE_HOOK,
+                        ScaleTrial.LARGE_DRAIN,
+                        ScaleTrial.LARGE_HOOK),
+                ScaleTrial.schedule(ScaleCase.LARGE_DRAIN.trials(), 2));
+    }
+
+    @Test
+    void the_page_has_a_place_for_each_case() throws IOException {
         String page = Files.readString(Pages.SCALE);
         for (ScaleCase scaleCase : ScaleCase.values()) {
             assertContains(page, Pages.SCALE_CASE.formatted(scaleCase.text()));
@@ -73,11 +93,10 @@ class ScaleReportTest {
     }
 
     @Test
-    void aWriteThatIsLostInAReferenceFailsTheCase() {
+    void a_write_that_is_lost_in_one_run_of_a_reference_fails_the_case() {
         Told client = new Told(1000, 1000, 3, 0, 0, Duration.ZERO, Duration.ZERO, Duration.ZERO, List.of());
-        results.put(
-                ScaleTrial.SAMPLE_RESTART,
-                new ScaleResult.Measured(Duration.ofSeconds(60), Optional.empty(), client, true, 0));
+        ScaleResult lossy = new ScaleResult.Measured(Duration.ofSeconds(60), Optional.empty(), client, true, 0);
+        put(ScaleTrial.SAMPLE_RESTART, measured(60, 1, 50), lossy, measured(60, 1, 50));
 
         assertEquals(
                 List.of("five-restart: 6 pods, restart: lost writes and stale reads: 3"),
@@ -88,6 +107,10 @@ class ScaleReportTest {
         for (String part : parts) {
             assertTrue(text.contains(part), part + " is not in " + text);
         }
+    }
+
+    private void put(ScaleTrial trial, ScaleResult... runs) {
+        results.put(trial, List.of(runs));
     }
 
     private ScaleReport report(ScaleCase scaleCase) {

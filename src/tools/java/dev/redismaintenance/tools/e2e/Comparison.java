@@ -1,66 +1,56 @@
 package dev.redismaintenance.tools.e2e;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** The results of one {@link DisruptionCase} with several protections in the same run, and the bars that the operator has to meet. */
-record Comparison(DisruptionCase disruption, List<DisruptionResult> results) {
+/** The runs of one {@link DisruptionCase} with each protection, all measured by the same command. */
+record Comparison(DisruptionCase disruption, Map<Protection, Runs<DisruptionResult>> runs) {
     static final List<Protection> PROTECTIONS = List.of(
             Protection.PLAIN, Protection.TUNED_SIGTERM, Protection.HOOK, Protection.TUNED_HOOK, Protection.WEBHOOK);
-    private static final Duration ABOVE_HOOK = Duration.ofMillis(50);
-    private static final Duration LIMIT = Duration.ofMillis(400);
 
-    /** One bar, and whether the operator has met it. */
-    record Bar(boolean held, String text) {}
+    /** Twice the attempts that a drain of the case {@code drains} needs with the operator (measured). */
+    private static final int MOST_ATTEMPTS = 4;
 
+    /** Whether each protection that the case compares has a result. Only then is the case written to the page. */
     boolean complete() {
-        return PROTECTIONS.stream().allMatch(protection -> with(protection).isPresent());
+        return PROTECTIONS.stream()
+                .filter(disruption::compares)
+                .allMatch(protection -> !with(protection).finished().isEmpty());
     }
 
-    /** Returns the bars for which the run has the results. */
-    List<Bar> bars() {
-        List<Bar> bars = new ArrayList<>();
-        with(Protection.WEBHOOK).ifPresent(ours -> {
-            bars.add(new Bar(ours.nothingLost(), "nothing is lost"));
-            with(Protection.HOOK).ifPresent(hook -> bars.add(gap(ours.client().gap(), hook)));
-            if (disruption == DisruptionCase.DRAINS) {
-                bars.add(new Bar(
-                        ours.timed().stream()
-                                .flatMap(drain -> drain.attempts().stream())
-                                .allMatch(attempts -> attempts <= 2),
-                        "each drain succeeds at its second attempt"));
-            }
-        });
-        return bars;
+    /** Returns the clear regressions of the operator. {@link DisruptionResult} checks each single run for losses. */
+    List<String> violations() {
+        Runs<DisruptionResult> ours = with(Protection.WEBHOOK);
+        Optional<String> attempts = ours.counts(DisruptionResult::mostAttempts)
+                .median()
+                .filter(median -> disruption == DisruptionCase.DRAINS && median > MOST_ATTEMPTS)
+                .map(median -> "a drain needs %d attempts, and the limit is %d".formatted(median, MOST_ATTEMPTS));
+        return Stream.of(PauseLimit.violation(ours.times(run -> run.client().gap())), attempts)
+                .flatMap(Optional::stream)
+                .map(text -> disruption.text() + ": " + text)
+                .toList();
     }
 
-    String text() {
-        return DisruptionResult.table(results)
-                + bars().stream()
-                        .filter(bar -> !bar.held())
-                        .map(bar -> "\nThe operator missed this target: " + bar.text() + ".\n")
-                        .collect(Collectors.joining());
+    String table() {
+        return DisruptionTable.of(runs.keySet().stream()
+                .sorted()
+                .map(protection -> DisruptionTable.line(disruption, protection, with(protection)))
+                .toList());
     }
 
-    /** The hook counts as working if it loses nothing and stays below the limit that applies to the operator otherwise. */
-    private static Bar gap(Duration ours, DisruptionResult hook) {
-        Duration theirs = hook.client().gap();
-        return hook.nothingLost() && theirs.compareTo(LIMIT) < 0
-                ? new Bar(
-                        ours.compareTo(theirs.plus(ABOVE_HOOK)) <= 0,
-                        "the hook works, so the operator may pause writes for %s longer"
-                                .formatted(Table.text(ABOVE_HOOK)))
-                : new Bar(
-                        ours.compareTo(LIMIT) < 0,
-                        "the hook fails, so the operator must pause writes for less than " + Table.text(LIMIT));
-    }
-
-    Optional<DisruptionResult> with(Protection protection) {
-        return results.stream()
-                .filter(result -> result.protection() == protection)
+    /** Returns the run whose pause of writes is the median of this protection. */
+    Optional<DisruptionResult> medianRun(Protection protection) {
+        Optional<Duration> median =
+                with(protection).times(run -> run.client().gap()).median();
+        return with(protection).finished().stream()
+                .filter(run -> median.equals(Optional.of(run.client().gap())))
                 .findFirst();
+    }
+
+    private Runs<DisruptionResult> with(Protection protection) {
+        return runs.getOrDefault(protection, Runs.of(List.of()));
     }
 }

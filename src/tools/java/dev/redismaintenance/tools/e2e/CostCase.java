@@ -1,6 +1,13 @@
 package dev.redismaintenance.tools.e2e;
 
-/** What {@code E2E_COST_CASES} selects: the version, whether its pods have a CPU limit, and one large drain or a loop of drains. */
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The cases that {@code E2E_COST_CASES} selects. They differ in the operator's version, in its CPU limit, and in
+ * whether they measure one large drain or a loop of drains.
+ */
 enum CostCase {
     PRESENT,
     EARLIER,
@@ -8,6 +15,38 @@ enum CostCase {
     EARLIER_LIMITED,
     PRESENT_LOOP,
     EARLIER_LOOP;
+
+    /** The earlier version has to be built from the git history, so its cases run only if they are named. */
+    static CostCase[] byDefault() {
+        return Stream.of(values()).filter(costCase -> !costCase.earlier()).toArray(CostCase[]::new);
+    }
+
+    /** A case with a CPU limit brings its case without the limit along, so that one command measures both. */
+    static List<CostCase> withBaselines(List<CostCase> selected) {
+        return selected.stream()
+                .flatMap(costCase -> Stream.concat(costCase.withoutLimit().stream(), Stream.of(costCase)))
+                .distinct()
+                .toList();
+    }
+
+    /** Returns the same case without the CPU limit, if this case has the limit. */
+    Optional<CostCase> withoutLimit() {
+        return switch (this) {
+            case PRESENT_LIMITED -> Optional.of(PRESENT);
+            case EARLIER_LIMITED -> Optional.of(EARLIER);
+            case PRESENT, EARLIER, PRESENT_LOOP, EARLIER_LOOP -> Optional.empty();
+        };
+    }
+
+    /** Returns the same case with the earlier version, if this case has the present version. */
+    Optional<CostCase> withEarlierVersion() {
+        return switch (this) {
+            case PRESENT -> Optional.of(EARLIER);
+            case PRESENT_LIMITED -> Optional.of(EARLIER_LIMITED);
+            case PRESENT_LOOP -> Optional.of(EARLIER_LOOP);
+            case EARLIER, EARLIER_LIMITED, EARLIER_LOOP -> Optional.empty();
+        };
+    }
 
     boolean earlier() {
         return this == EARLIER || this == EARLIER_LIMITED || this == EARLIER_LOOP;

@@ -29,6 +29,7 @@ enum DisruptionCase {
     COPYING_REPLICA(DisruptionSteps::drainWhileReplicaCopies, NO_PERSISTENCE, SLOW_COPY),
     RESTART(DisruptionSteps::restart, NO_PERSISTENCE, LITTLE_DATA),
     SLOW_RESTART(DisruptionSteps::restart, NO_PERSISTENCE, SLOW_COPY),
+    LARGE_SHARDS(DisruptionSteps::restartLargeShards, NO_PERSISTENCE, Variation.LARGE_SHARDS),
     UPGRADE(DisruptionSteps::upgrade, VALKEY_8),
     BAD_UPDATE(DisruptionSteps::rollBackBadUpdate, LAST_POD_PRIMARY),
     EVICTION(DisruptionSteps::evictRepeatedly),
@@ -62,6 +63,16 @@ enum DisruptionCase {
         return variations;
     }
 
+    /** Whether the story {@code webhook} runs this case. Large shards need too much time and memory for a test. */
+    boolean tested() {
+        return this != LARGE_SHARDS;
+    }
+
+    /** Whether the benchmark measures this case with the protection. */
+    boolean compares(Protection protection) {
+        return this != LARGE_SHARDS || protection == Protection.TUNED_HOOK || protection == Protection.WEBHOOK;
+    }
+
     /** Whether the benchmark has this case. */
     boolean compared() {
         return benchmark().isPresent();
@@ -77,6 +88,8 @@ enum DisruptionCase {
             case COPYING_REPLICA -> Optional.of("a drain while the replica is still copying");
             case RESTART -> Optional.of("a rolling restart");
             case SLOW_RESTART -> Optional.of("a rolling restart with slow copies");
+            case LARGE_SHARDS -> Optional.of("a rolling restart with shards of 1 GB");
+            case DELETION -> Optional.of("a deletion of a primary");
             default -> Optional.empty();
         };
     }
@@ -102,6 +115,7 @@ enum DisruptionCase {
                     COPYING_REPLICA,
                     RESTART,
                     SLOW_RESTART,
+                    LARGE_SHARDS,
                     UPGRADE,
                     BAD_UPDATE,
                     EVICTION,

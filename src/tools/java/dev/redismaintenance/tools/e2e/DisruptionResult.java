@@ -3,11 +3,11 @@ package dev.redismaintenance.tools.e2e;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 /**
  * The result of one {@link DisruptionCase} with one {@link Protection}.
  *
+ * @param untilRest the time from the first step until no maintenance is left and all replicas are in sync
  * @param lostKeys how many of the keys that were loaded before the traffic are missing
  * @param restarts how many pods of servers were created
  * @param maintenances how many NodeMaintenances were created
@@ -19,6 +19,7 @@ record DisruptionResult(
         DisruptionCase disruption,
         Protection protection,
         List<Timed> timed,
+        Duration untilRest,
         Told client,
         long lostKeys,
         int restarts,
@@ -26,21 +27,19 @@ record DisruptionResult(
         boolean restored,
         boolean newEpoch,
         List<WriteHistory.Rate> writes) {
-    private static final String HEAD = """
-            | case | protection | longest time without a write | lost keys | lost writes | failed requests | \
-            time of each drain or update | attempts | pod restarts | roles as before |
-            |---|---|---|---|---|---|---|---|---|---|
-            """;
-
     /**
-     * One drain, eviction or rolling update.
+     * One drain, eviction, deletion or rolling update.
      *
-     * @param attempts the highest number of evictions of one pod; empty for an update
+     * @param attempts the highest number of evictions of one pod; empty for a deletion or an update
      */
     record Timed(Duration took, Optional<Integer> attempts) {}
 
     boolean nothingLost() {
         return lostKeys == 0 && client.lost() == 0;
+    }
+
+    int mostAttempts() {
+        return timed.stream().mapToInt(step -> step.attempts().orElse(0)).max().orElse(0);
     }
 
     /** Returns the requirements that do not hold. A cluster without the annotation is only measured. */
@@ -52,25 +51,10 @@ record DisruptionResult(
     }
 
     static String table(List<DisruptionResult> results) {
-        return results.isEmpty()
-                ? ""
-                : results.stream().map(DisruptionResult::line).collect(Collectors.joining("\n", "\n" + HEAD, "\n"));
+        return DisruptionTable.of(results.stream().map(DisruptionResult::line).toList());
     }
 
     String line() {
-        return Table.cells(
-                disruption.text(),
-                protection.text(),
-                Table.text(client.gap()),
-                lostKeys,
-                client.lost(),
-                client.failed(),
-                timed.stream().map(one -> Table.text(one.took())).collect(Collectors.joining("; ")),
-                timed.stream()
-                        .flatMap(one -> one.attempts().stream())
-                        .map(String::valueOf)
-                        .collect(Collectors.joining("; ")),
-                restarts,
-                Table.yes(restored));
+        return DisruptionTable.line(disruption, protection, Runs.single(this));
     }
 }

@@ -64,7 +64,8 @@ final class DisruptionScenario {
 
     private DisruptionResult measure(OperatorPods operator) {
         ServerPods servers = cluster.servers();
-        int megabytes = disruption.variations().contains(Variation.LITTLE_DATA) ? 1 : options.megabytes();
+        int megabytes = megabytesOfTheClient();
+        long keys = cluster.loadLargeShards() + LiveTraffic.keys(megabytes);
         Placement before = servers.settled();
         long epoch = cluster.epoch();
         TrafficPod traffic = TrafficPod.start(options, RollingCluster.client(servers, workers), megabytes);
@@ -77,6 +78,7 @@ final class DisruptionScenario {
             watch.awaitNoMaintenance();
             servers.awaitContainers();
             Placement after = servers.settled();
+            Duration untilRest = Duration.between(disrupted, Instant.now());
             Waiting.untilNothing(
                     "pods without a request or a release",
                     Duration.ofMinutes(1),
@@ -92,14 +94,23 @@ final class DisruptionScenario {
                     disruption,
                     protection,
                     steps.timed(),
+                    untilRest,
                     told,
-                    LiveTraffic.keys(megabytes) - cluster.loadedKeys(),
+                    keys - cluster.loadedKeys(),
                     watch.restarts(),
                     watch.maintenancesSeen(),
                     before.equals(after),
                     cluster.epoch() != epoch,
                     traffic.history().rates(disrupted));
         }
+    }
+
+    /** The client loads its keys one by one, which is too slow for large shards. */
+    private int megabytesOfTheClient() {
+        if (disruption.variations().contains(Variation.LARGE_SHARDS)) {
+            return 0;
+        }
+        return disruption.variations().contains(Variation.LITTLE_DATA) ? 1 : options.megabytes();
     }
 
     /** Prints the state before the cluster is deleted. */

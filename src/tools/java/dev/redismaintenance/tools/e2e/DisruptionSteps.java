@@ -13,6 +13,8 @@ final class DisruptionSteps {
     private static final Duration RETRY = Duration.ofSeconds(5);
     private static final Duration PROBE = Duration.ofSeconds(3);
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    private static final Duration UPDATE_TIMEOUT = Duration.ofMinutes(7);
+    private static final Duration LARGE_UPDATE_TIMEOUT = Duration.ofMinutes(15);
     /** The time in which nothing may happen. It is four times the default of {@code automatic.cordonSeconds}. */
     private static final Duration QUIET = Duration.ofSeconds(20);
 
@@ -64,6 +66,10 @@ final class DisruptionSteps {
 
     void restart() {
         rollOut("rollout", "restart", SampleCluster.STATEFUL_SET);
+    }
+
+    void restartLargeShards() {
+        rollOut(LARGE_UPDATE_TIMEOUT, "rollout", "restart", SampleCluster.STATEFUL_SET);
     }
 
     void upgrade() {
@@ -159,7 +165,10 @@ final class DisruptionSteps {
     }
 
     void deletePrimary() {
-        kubectl("delete", "pod", cluster.primaryOn(first), "--timeout=60s");
+        String pod = cluster.primaryOn(first);
+        long began = System.nanoTime();
+        kubectl("delete", "pod", pod, "--timeout=60s");
+        timed.add(new DisruptionResult.Timed(since(began), Optional.empty()));
     }
 
     void scaleDownAndUp() {
@@ -185,9 +194,13 @@ final class DisruptionSteps {
     }
 
     private void rollOut(String... change) {
+        rollOut(UPDATE_TIMEOUT, change);
+    }
+
+    private void rollOut(Duration timeout, String... change) {
         long began = System.nanoTime();
         kubectl(change);
-        kubectl("rollout", "status", SampleCluster.STATEFUL_SET, "--timeout=420s");
+        kubectl("rollout", "status", SampleCluster.STATEFUL_SET, "--timeout=" + timeout.toSeconds() + "s");
         timed.add(new DisruptionResult.Timed(since(began), Optional.empty()));
     }
 

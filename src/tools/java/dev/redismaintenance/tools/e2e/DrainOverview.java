@@ -8,69 +8,39 @@ import java.util.Comparator;
 import java.util.DoubleSummaryStatistics;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Computes the result with which the page of drains opens. It reads the page's own tables, because each case can be measured alone. */
+/**
+ * Computes the summary at the top of {@code docs/benchmarks/drain.md}. The summary is built from the tables of that
+ * page, because each case can be measured by a separate command.
+ */
 final class DrainOverview {
     /** A handover waits for a timer of 100 ms in the servers, so smaller differences between pauses are chance. */
     private static final Duration CHANCE = Duration.ofMillis(100);
 
-    private final List<Run> runs;
+    private final List<OverviewRow> rows;
+    private final List<Protection> protections;
 
-    /** One row of {@link DisruptionResult#table}. */
-    private record Run(DisruptionCase disruption, Protection protection, Duration gap, boolean lost, Duration took) {
-        static Run of(DisruptionCase disruption, Protection protection, String row) {
-            String[] cells = row.split(" \\| ");
-            return new Run(
-                    disruption,
-                    protection,
-                    time(cells[2]),
-                    !cells[3].equals("0") || !cells[4].equals("0"),
-                    Stream.of(cells[6].split("; ")).map(Run::time).reduce(Duration.ZERO, Duration::plus));
-        }
-
-        private static Duration time(String text) {
-            double number = Double.parseDouble(text.substring(0, text.indexOf(' ')));
-            return Duration.ofMillis(Math.round(text.endsWith(" ms") ? number : number * 1000));
-        }
-
-        String cell() {
-            return Table.text(gap) + (lost ? ", **data lost**" : "");
-        }
-    }
-
-    private DrainOverview(List<Run> runs) {
-        this.runs = runs;
+    private DrainOverview(List<OverviewRow> rows) {
+        this.rows = rows;
+        this.protections =
+                rows.stream().map(OverviewRow::protection).distinct().sorted().toList();
     }
 
     static String of(String page) {
-        List<Run> runs = new ArrayList<>();
-        for (DisruptionCase disruption : DisruptionCase.values()) {
-            for (Protection protection : Protection.values()) {
-                String start = Table.cells(disruption.text(), protection.text());
-                page.lines()
-                        .filter(line -> line.startsWith(start))
-                        .forEach(row -> runs.add(Run.of(disruption, protection, row)));
-            }
-        }
-        return new DrainOverview(runs).text();
+        return new DrainOverview(OverviewRow.allOn(page)).text();
     }
 
     private String text() {
-        List<Protection> protections =
-                runs.stream().map(Run::protection).distinct().sorted().toList();
-        List<List<String>> rows = runs.stream()
-                .map(Run::disruption)
-                .distinct()
-                .map(disruption -> row(disruption, protections))
-                .toList();
         StringBuilder text = new StringBuilder(operator())
-                .append(" The table shows the longest time without a write.\n\n")
-                .append(Markdown.table(
-                        Stream.concat(Stream.of("case"), protections.stream().map(Protection::text))
-                                .toList(),
-                        rows))
+                .append(" The table shows the longest time without a write.\n")
+                .append(kindOfFigures())
+                .append("\n\n")
+                .append(table(DrainOverview::described, OverviewRow::pauseWithWarnings))
+                .append("\nThe next table shows how long the drains, the deletion or the update of a case took.\n\n")
+                .append(table(DrainOverview::named, row -> Table.text(row.took())))
                 .append('\n');
         protections.stream()
                 .filter(protection -> protection != Protection.PLAIN && !protection.annotated())
@@ -78,44 +48,70 @@ final class DrainOverview {
         return text.toString();
     }
 
-    private List<String> row(DisruptionCase disruption, List<Protection> protections) {
-        return Stream.concat(
-                        Stream.of("`" + disruption.text() + "`: "
-                                + disruption.benchmark().orElseThrow()),
-                        protections.stream()
-                                .map(protection -> find(disruption, protection)
-                                        .map(Run::cell)
-                                        .orElse("-")))
+    private String table(Function<DisruptionCase, String> label, Function<OverviewRow, String> figure) {
+        List<String> headings = Stream.concat(
+                        Stream.of("case"), protections.stream().map(Protection::text))
                 .toList();
+        List<List<String>> lines = rows.stream()
+                .map(OverviewRow::disruption)
+                .distinct()
+                .map(disruption -> Stream.concat(Stream.of(label.apply(disruption)), cells(disruption, figure))
+                        .toList())
+                .toList();
+        return Markdown.table(headings, lines);
+    }
+
+    private Stream<String> cells(DisruptionCase disruption, Function<OverviewRow, String> figure) {
+        return protections.stream()
+                .map(protection -> find(disruption, protection).map(figure).orElse("-"));
+    }
+
+    private static String described(DisruptionCase disruption) {
+        return named(disruption) + ": " + disruption.benchmark().orElseThrow();
+    }
+
+    private static String named(DisruptionCase disruption) {
+        return "`" + disruption.text() + "`";
+    }
+
+    private String kindOfFigures() {
+        if (rows.stream().allMatch(OverviewRow::singleRun)) {
+            return "Each figure is a single run.";
+        }
+        return "Each figure is the median of several runs, with their range."
+                + cases(Protection.WEBHOOK, OverviewRow::singleRun)
+                        .map(" The figures of %s are single runs."::formatted)
+                        .orElse("");
     }
 
     private String operator() {
         Duration longest = with(Protection.WEBHOOK)
-                .map(Run::gap)
+                .map(OverviewRow::longestPause)
                 .max(Comparator.naturalOrder())
                 .orElseThrow();
-        return "With the operator, writes paused for at most %s. %s"
-                .formatted(
-                        Table.text(longest),
-                        cases(Protection.WEBHOOK, Run::lost)
-                                .map("**Data were lost in %s.**"::formatted)
-                                .orElse("Nothing was lost."));
+        String losses = cases(Protection.WEBHOOK, OverviewRow::lost)
+                .map("**Data were lost in %s.**"::formatted)
+                .orElse("Nothing was lost.");
+        String failures = cases(Protection.WEBHOOK, OverviewRow::hasFailedRun)
+                .map(" **A run failed in %s.**"::formatted)
+                .orElse("");
+        return "With the operator, writes paused for at most %s. %s%s".formatted(Table.text(longest), losses, failures);
     }
 
     private String alternative(Protection protection) {
         List<String> sentences = new ArrayList<>();
-        cases(protection, run -> !run.lost() && isAsQuick(run))
+        cases(protection, row -> !row.lost() && isAsQuick(row))
                 .ifPresent(names -> sentences.add("It is as good as the operator in " + names + "."));
-        cases(protection, run -> !run.lost() && !isAsQuick(run))
+        cases(protection, row -> !row.lost() && !isAsQuick(row))
                 .ifPresent(names -> sentences.add("It pauses writes for longer in " + names + "."));
-        cases(protection, Run::lost).ifPresent(names -> sentences.add("It loses data in " + names + "."));
+        cases(protection, OverviewRow::lost).ifPresent(names -> sentences.add("It loses data in " + names + "."));
         DoubleSummaryStatistics factors = with(protection)
-                .filter(run -> !run.lost())
+                .filter(row -> !row.lost())
                 .mapToDouble(
-                        run -> (double) ours(run).took().toMillis() / run.took().toMillis())
+                        row -> (double) ours(row).took().toMillis() / row.took().toMillis())
                 .summaryStatistics();
         if (factors.getCount() > 0) {
-            sentences.add("Where it loses nothing, drains and restarts take %s times as long with the operator."
+            sentences.add("Where it loses nothing, a case takes %s times as long with the operator."
                     .formatted(range(factors)));
         }
         return "- **%s.** %s\n".formatted(protection.text(), String.join(" ", sentences));
@@ -130,27 +126,27 @@ final class DrainOverview {
                         .toList());
     }
 
-    private boolean isAsQuick(Run run) {
-        return run.gap().compareTo(ours(run).gap().plus(CHANCE)) <= 0;
+    private boolean isAsQuick(OverviewRow row) {
+        return row.medianPause().compareTo(ours(row).medianPause().plus(CHANCE)) <= 0;
     }
 
-    private Optional<String> cases(Protection protection, Predicate<Run> test) {
+    private Optional<String> cases(Protection protection, Predicate<OverviewRow> test) {
         List<String> names = with(protection)
                 .filter(test)
-                .map(run -> "`" + run.disruption().text() + "`")
+                .map(row -> named(row.disruption()))
                 .toList();
         return names.isEmpty() ? Optional.empty() : Optional.of(Markdown.and(names));
     }
 
-    private Run ours(Run other) {
+    private OverviewRow ours(OverviewRow other) {
         return find(other.disruption(), Protection.WEBHOOK).orElseThrow();
     }
 
-    private Optional<Run> find(DisruptionCase disruption, Protection protection) {
-        return with(protection).filter(run -> run.disruption() == disruption).findFirst();
+    private Optional<OverviewRow> find(DisruptionCase disruption, Protection protection) {
+        return with(protection).filter(row -> row.disruption() == disruption).findFirst();
     }
 
-    private Stream<Run> with(Protection protection) {
-        return runs.stream().filter(run -> run.protection() == protection);
+    private Stream<OverviewRow> with(Protection protection) {
+        return rows.stream().filter(row -> row.protection() == protection);
     }
 }

@@ -73,7 +73,7 @@ public final class E2e {
         String text = results.text() + SickResult.table(sick) + DisruptionResult.table(disruptions) + HoldScenario.table(holds)
                 + verdicts + releases
                 + restraint + stops + placements + soak + loops + costs
-                + comparisons.stream().map(Comparison::text).collect(Collectors.joining()) + ClientResult.tables(clients)
+                + comparisons.stream().map(Comparison::table).collect(Collectors.joining()) + ClientResult.tables(clients)
                 + scale.stream().map(report -> "\n### " + report.scaleCase().text() + "\n" + report.text()).collect(Collectors.joining());
         Files.writeString(Options.TABLE, text);
         System.out.println("\n" + text);
@@ -106,18 +106,18 @@ public final class E2e {
     }
 
     private List<DisruptionResult> disruptions(KubernetesClient client, Options options) {
-        return options.cases().stream().filter(disruption -> options.stories().contains(ScenarioKind.WEBHOOK))
+        return options.cases().stream().filter(disruption -> options.stories().contains(ScenarioKind.WEBHOOK) && disruption.tested())
                 .flatMap(disruption -> disrupted(client, options, disruption, disruption.protection()).stream()).toList();
     }
 
     private List<Comparison> comparisons(KubernetesClient client, Options options) {
         List<Comparison> comparisons = options.cases().stream()
                 .filter(disruption -> options.stories().contains(ScenarioKind.COMPARISON) && disruption.compared())
-                .map(disruption -> new Comparison(disruption, options.protections().stream()
-                        .flatMap(protection -> disrupted(client, options, disruption, protection).stream()).toList()))
+                .map(disruption -> new Comparison(disruption, Rounds.measure(
+                        options.protections().stream().filter(disruption::compares).toList(), options.runs(),
+                        protection -> disrupted(client, options, disruption, protection))))
                 .toList();
-        comparisons.forEach(comparison -> comparison.bars().stream().filter(bar -> !bar.held())
-                .forEach(bar -> failures.add(comparison.disruption().text() + ": " + bar.text())));
+        comparisons.forEach(comparison -> failures.addAll(comparison.violations()));
         return comparisons;
     }
 
@@ -138,17 +138,24 @@ public final class E2e {
     }
 
     private String loops(KubernetesClient client, Options options) {
-        List<LoopResult> results = options.loopCases().stream().filter(one -> options.stories().contains(ScenarioKind.LOOP))
-                .flatMap(one -> tried(one, () -> new LoopScenario(client, options, one).run(installation)).stream()).toList();
-        results.forEach(result -> failures.addAll(result.violations()));
-        return LoopResult.table(results);
+        if (!options.stories().contains(ScenarioKind.LOOP)) {
+            return "";
+        }
+        List<LoopReport> reports = Rounds.measure(options.loopCases(), options.runs(),
+                        one -> tried(one, () -> new LoopScenario(client, options, one).run(installation)))
+                .entrySet().stream().map(runs -> new LoopReport(runs.getKey(), runs.getValue())).toList();
+        reports.forEach(report -> failures.addAll(report.violations()));
+        return LoopReport.table(reports);
     }
 
     private String costs(KubernetesClient client, Options options) {
-        List<CostScenario.Result> results = options.costCases().stream().filter(one -> options.stories().contains(ScenarioKind.COST))
-                .flatMap(one -> tried(one, () -> new CostScenario(client, options, installation).run(one)).stream()).toList();
-        failures.addAll(CostScenario.violations(results));
-        return CostScenario.table(results);
+        if (!options.stories().contains(ScenarioKind.COST)) {
+            return "";
+        }
+        CostReport report = new CostReport(Rounds.measure(CostCase.withBaselines(options.costCases()), options.runs(),
+                one -> tried(one, () -> new CostScenario(client, options, installation).run(one))));
+        failures.addAll(report.violations());
+        return report.table();
     }
 
     private List<HoldScenario.Result> holds(KubernetesClient client, Options options) {

@@ -74,6 +74,14 @@ final class Installation implements AutoCloseable {
         helm(() -> install(Chart.DIRECTORY, withImage(values, options.operator())));
     }
 
+    /** Installs the chart with these values even if it is installed with them, so that the operator's pods are new. */
+    void useAnew(String values) {
+        if (installed.isPresent()) {
+            uninstall();
+        }
+        use(values);
+    }
+
     /** Installs an earlier version by its own chart. */
     void useEarlier(String values) {
         Path chart = Path.of(options.earlierChart().orElseThrow(() -> new IllegalStateException("an upgrade needs E2E_EARLIER_CHART")));

@@ -38,7 +38,7 @@ final class LoopScenario {
         try {
             cluster.create(loopCase.protection());
             LoopResult result = measure();
-            Cli.say("# %s", result.line());
+            Cli.say("# %s", new LoopReport(loopCase, Runs.single(result)).line());
             return result;
         } finally {
             if (!options.keep()) {
@@ -69,7 +69,7 @@ final class LoopScenario {
             boolean slotsMoved =
                     history.of("cache").anyMatch(entry -> entry.reason().equals(Reason.MovingSlots.name()));
             return new LoopResult(
-                    loopCase, drains, rest, slotsMoved, LiveTraffic.keys(MEGABYTES) - cluster.loadedKeys(), told, same);
+                    drains, rest, slotsMoved, LiveTraffic.keys(MEGABYTES) - cluster.loadedKeys(), told, same);
         }
     }
 

@@ -29,7 +29,7 @@ import java.util.Optional;
  * @param restraintCases {@code E2E_RESTRAINT_CASES}, of the story about restraint
  * @param stopCases    {@code E2E_STOP_CASES}, of the story about planned stops
  * @param placementCases {@code E2E_PLACEMENT_CASES}, of the story about the repair of the placement
- * @param runs         {@code E2E_RUNS}, of each such case
+ * @param runs         {@code E2E_RUNS}, how often a benchmark repeats each measurement
  * @param bursts       {@code E2E_BURSTS}, of evictions in that story
  * @param earlierImage {@code E2E_EARLIER_IMAGE}, the operator from which that story upgrades
  * @param earlierChart {@code E2E_EARLIER_CHART}, the directory of that version's chart
@@ -59,6 +59,12 @@ record Options(String operator, String java, List<ScenarioKind> stories, List<St
         boolean write, Optional<String> power, boolean disposable, String shell) {
     static final Path TABLE = Path.of("target", "e2e.md");
 
+    Options {
+        if (runs < 1) {
+            throw new IllegalArgumentException("E2E_RUNS must be at least 1, and is " + runs);
+        }
+    }
+
     static Options fromEnvironment() {
         return new Options(text("E2E_OPERATOR_IMAGE", "localhost/redis-maintenance-operator:e2e"), text("E2E_JAVA", "/opt/java/bin/java"),
                 constants(ScenarioKind.class, "E2E_STORIES", ScenarioKind.MACHINE),
@@ -70,7 +76,7 @@ record Options(String operator, String java, List<ScenarioKind> stories, List<St
                 constants(ClientCase.class, "E2E_CLIENT_CASES", ClientCase.values()),
                 constants(ScaleCase.class, "E2E_SCALE_CASES", ScaleCase.values()),
                 constants(LoopCase.class, "E2E_LOOP_CASES", LoopCase.values()),
-                constants(CostCase.class, "E2E_COST_CASES", CostCase.values()),
+                constants(CostCase.class, "E2E_COST_CASES", CostCase.byDefault()),
                 constants(HoldCase.class, "E2E_HOLD_CASES", HoldCase.values()),
                 constants(ReleaseCase.class, "E2E_RELEASE_CASES", ReleaseCase.byDefault()),
                 constants(RestraintCase.class, "E2E_RESTRAINT_CASES", RestraintCase.values()),

@@ -10,6 +10,7 @@ import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /**
@@ -40,7 +41,7 @@ public final class Pages {
     static void write(String where, List<Comparison> comparisons) throws IOException {
         List<Comparison> complete = comparisons.stream().filter(Comparison::complete).toList();
         for (Comparison comparison : complete) {
-            put(PAGE, COMPARISON.formatted(comparison.disruption().text()), where + DisruptionResult.table(comparison.results()));
+            put(PAGE, COMPARISON.formatted(comparison.disruption().text()), where + comparison.table());
             put(PAGE, OVERVIEW, DrainOverview.of(Files.readString(PAGE)));
         }
         // The picture comes last, so that a machine without fonts keeps the tables.
@@ -62,16 +63,17 @@ public final class Pages {
     static void writeScale(String where, List<ScaleReport> reports) throws IOException {
         for (ScaleReport report : reports) {
             if (report.complete()) {
-                put(SCALE, SCALE_CASE.formatted(report.scaleCase().text()), where + report.page());
+                put(SCALE, SCALE_CASE.formatted(report.scaleCase().text()), where + report.text());
             }
         }
     }
 
-    /** A table is empty if its story has not run. A missed bar is written too. */
+    /** A table is empty if its story has not run. Only the rows of the measured cases are replaced, even if a check has failed. */
     static void writeDrains(String where, String loops, String costs) throws IOException {
         for (Map.Entry<String, String> table : Map.of("loop", loops, "cost", costs).entrySet()) {
             if (!table.getValue().isEmpty()) {
-                put(SCALE, "<!-- e2e %s: written by make e2e with E2E_WRITE=true -->\n".formatted(table.getKey()), where + table.getValue());
+                String mark = "<!-- e2e %s: written by make e2e with E2E_WRITE=true -->\n".formatted(table.getKey());
+                replace(SCALE, mark, shown -> MergedTable.of(shown, where, table.getValue()));
             }
         }
     }
@@ -89,12 +91,16 @@ public final class Pages {
     }
 
     public static void put(Path file, String mark, String text) throws IOException {
+        replace(file, mark, _ -> text);
+    }
+
+    private static void replace(Path file, String mark, UnaryOperator<String> change) throws IOException {
         String page = Files.readString(file);
         int begin = page.indexOf(mark) + mark.length();
         int end = page.indexOf(END, begin);
         if (begin < mark.length() || end < 0) {
             throw new IllegalStateException(file + " has no place for the results");
         }
-        Files.writeString(file, page.substring(0, begin) + text + page.substring(end));
+        Files.writeString(file, page.substring(0, begin) + change.apply(page.substring(begin, end)) + page.substring(end));
     }
 }

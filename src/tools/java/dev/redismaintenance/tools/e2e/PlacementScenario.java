@@ -38,7 +38,7 @@ record PlacementScenario(KubernetesClient client, Options options, PlacementCase
                 boolean together = of == PlacementCase.WORST || of == PlacementCase.LARGE_SHARDS;
                 servers.create(
                         options.storageClass(),
-                        of == PlacementCase.LARGE_SHARDS ? "3Gi" : "256Mi",
+                        of == PlacementCase.LARGE_SHARDS ? ServerPlacement.LARGE_SHARD_ROOM : "256Mi",
                         NEW_WORKERS,
                         together ? Shard::together : Shard::ring);
                 PlacementResult result = measure(servers, pool, avoided);
@@ -59,7 +59,7 @@ record PlacementScenario(KubernetesClient client, Options options, PlacementCase
 
     private PlacementResult measure(ScaleServers servers, WorkerPool pool, List<String> avoided) {
         ServerPlacement first = new ServerPlacement(servers.clusters().getFirst());
-        first.load(of == PlacementCase.LARGE_SHARDS ? 1000 : 1);
+        first.load(of == PlacementCase.LARGE_SHARDS ? ServerPlacement.LARGE_SHARD_MEGABYTES : 1);
         long keys = first.keys();
         servers.settled();
         annotate("automatic=true");

@@ -8,6 +8,7 @@ import io.fabric8.kubernetes.api.model.IntOrString;
 import io.fabric8.kubernetes.api.model.LifecycleBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.VolumeBuilder;
 import io.fabric8.kubernetes.api.model.VolumeMountBuilder;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
@@ -102,6 +103,15 @@ final class SampleCluster {
                         .filter(table -> !table.matches("(?s)\\S+ +3 +" + servers.count() + " +True .*")));
     }
 
+    /** Fills the shards if the cluster has {@link Variation#LARGE_SHARDS}, and returns the number of loaded keys. */
+    long loadLargeShards() {
+        if (!variations.contains(Variation.LARGE_SHARDS)) {
+            return 0;
+        }
+        Cli.say("# each shard gets %d MB", ServerPlacement.LARGE_SHARD_MEGABYTES);
+        return new ServerPlacement(new DirectCluster(servers.pods())).load(ServerPlacement.LARGE_SHARD_MEGABYTES);
+    }
+
     /** Removes the keys and the events of an earlier run. */
     void flush() {
         cli("cache-0", "--cluster call 127.0.0.1:6379 flushall --cluster-only-primaries");
@@ -167,7 +177,7 @@ final class SampleCluster {
         return number(cli("cache-0", "cluster info"), "cluster_current_epoch");
     }
 
-    /** Counts the keys on the primaries that the client has loaded before its traffic. */
+    /** Counts the keys that were loaded before the traffic began, and that the primaries still have. */
     long loadedKeys() {
         return names(servers.pods()).stream()
                 .filter(SampleCluster::isPrimary)
@@ -233,6 +243,18 @@ final class SampleCluster {
                             .withNewEmptyDir()
                             .endEmptyDir()
                             .build());
+        }
+        if (variations.contains(Variation.LARGE_SHARDS)) {
+            Quantity room = new Quantity(ServerPlacement.LARGE_SHARD_ROOM);
+            server.getResources().getLimits().put("memory", room);
+            statefulSet
+                    .getSpec()
+                    .getVolumeClaimTemplates()
+                    .getFirst()
+                    .getSpec()
+                    .getResources()
+                    .getRequests()
+                    .put("storage", room);
         }
         if (variations.contains(Variation.SLOW_COPY)) {
             server.getArgs().addAll(List.of("--repl-diskless-sync-delay", "15"));

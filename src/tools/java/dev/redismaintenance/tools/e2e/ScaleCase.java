@@ -1,11 +1,15 @@
 package dev.redismaintenance.tools.e2e;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** What {@code E2E_SCALE_CASES} selects: some trials, and the ratios that they have to keep. Cases of one run share their trials. */
+/**
+ * The cases that {@code E2E_SCALE_CASES} selects. A case consists of some trials, and of ratios between their times. A
+ * trial that several cases need is measured only once for all of them.
+ */
 enum ScaleCase {
     SAMPLE,
     LARGE_DRAIN,
@@ -14,7 +18,11 @@ enum ScaleCase {
     LARGE_RESTART,
     WORKERS;
 
-    /** The time of a trial, divided by that of a reference, may be at most the limit. */
+    /**
+     * The median time of a trial, divided by the median time of a reference trial.
+     *
+     * @param limit about twice the ratio that was measured on two cores, so that only a clear regression exceeds it
+     */
     record Ratio(String text, ScaleTrial trial, ScaleTrial reference, Time time, double limit) {}
 
     /** Which time of two trials is compared. */
@@ -23,12 +31,11 @@ enum ScaleCase {
         RETURN,
         PER_POD;
 
-        double seconds(ScaleTrial trial, ScaleResult.Measured result) {
+        Duration of(ScaleTrial trial, ScaleResult.Measured result) {
             return switch (this) {
-                case DISRUPTION -> result.took().toMillis() / 1000.0;
-                case RETURN -> result.back().orElseThrow().toMillis() / 1000.0;
-                case PER_POD ->
-                    result.took().toMillis() / 1000.0 / trial.layout().pods();
+                case DISRUPTION -> result.took();
+                case RETURN -> result.back().orElseThrow();
+                case PER_POD -> result.took().dividedBy(trial.layout().pods());
             };
         }
     }
@@ -46,48 +53,53 @@ enum ScaleCase {
     }
 
     List<Ratio> ratios() {
-        ScaleTrial trial = judged().get(0);
+        ScaleTrial trial = judged().getFirst();
         return switch (this) {
-            case SAMPLE -> List.of(againstHook(trial));
+            case SAMPLE -> List.of(againstHook(trial, 2));
             case LARGE_DRAIN, FIVE_DRAIN ->
                 List.of(
-                        againstHook(trial),
+                        againstHook(trial, 3),
                         new Ratio(
-                                "the return, against that of 6 pods", trial, ScaleTrial.SAMPLE_DRAIN, Time.RETURN, 3));
+                                "the return, against the return of 6 pods",
+                                trial,
+                                ScaleTrial.SAMPLE_DRAIN,
+                                Time.RETURN,
+                                3));
             case FIVE_RESTART ->
                 List.of(new Ratio(
-                        "the restart, against that of one cluster",
-                        trial,
-                        ScaleTrial.SAMPLE_RESTART,
-                        Time.DISRUPTION,
-                        1.5));
+                        "five clusters, against one cluster", trial, ScaleTrial.SAMPLE_RESTART, Time.DISRUPTION, 2));
             case LARGE_RESTART ->
                 List.of(new Ratio(
-                        "the restart per pod, against that of 6 pods",
+                        "the time for each of 30 pods, against each of 6",
                         trial,
                         ScaleTrial.SAMPLE_RESTART,
                         Time.PER_POD,
-                        1.25));
+                        2));
             case WORKERS ->
-                List.of(new Ratio(
-                        "two workers without a common shard, against one",
-                        ScaleTrial.TWO_WORKERS,
-                        trial,
-                        Time.DISRUPTION,
-                        1.5));
+                List.of(
+                        againstHook(ScaleTrial.TWO_WORKERS, 3),
+                        new Ratio(
+                                "two workers without a common shard, against one worker",
+                                ScaleTrial.TWO_WORKERS,
+                                trial,
+                                Time.DISRUPTION,
+                                2.5));
         };
     }
 
-    private static Ratio againstHook(ScaleTrial trial) {
-        return new Ratio("the drain, against the hook's", trial, trial.hook(), Time.DISRUPTION, 1.3);
+    private static Ratio againstHook(ScaleTrial trial, double limit) {
+        return new Ratio(
+                "the drain, against the same drain with the hook", trial, trial.hook(), Time.DISRUPTION, limit);
     }
 
-    /** Returns all trials that this case needs, in the order of a run. A cold operator would make a reference slow, and its bar easy. */
+    /**
+     * Returns all trials that this case needs, in their order. The warm-up comes first, because a cold operator would
+     * slow down the first trial, and so distort a ratio.
+     */
     List<ScaleTrial> trials() {
         return Stream.of(
                         Stream.of(ScaleTrial.WARM_UP),
                         judged().stream(),
-                        judged().stream().map(ScaleTrial::hook),
                         ratios().stream().map(Ratio::reference))
                 .flatMap(Function.identity())
                 .distinct()

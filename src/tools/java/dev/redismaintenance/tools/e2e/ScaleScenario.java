@@ -2,13 +2,17 @@ package dev.redismaintenance.tools.e2e;
 
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Runs the trials of the selected {@link ScaleCase}s, each once. Trials share their servers for as long as those stay as they began. */
+/**
+ * Runs the trials of the selected {@link ScaleCase}s, each {@code E2E_RUNS} times. A trial reuses the servers of the
+ * previous trial if these still have their first roles and workers.
+ */
 final class ScaleScenario {
     /** The operator runs beside the control plane, so that no drain restarts it or has to wait for it. */
     private static final String VALUES = """
@@ -41,15 +45,16 @@ final class ScaleScenario {
     }
 
     List<ScaleReport> run() {
-        Map<ScaleTrial, ScaleResult> results = new EnumMap<>(ScaleTrial.class);
+        Map<ScaleTrial, List<ScaleResult>> results = new EnumMap<>(ScaleTrial.class);
         try (WorkerPool pool = new WorkerPool(client, options.power())) {
             installation.use(values(pool.all()));
-            for (ScaleTrial trial : trials()) {
+            for (ScaleTrial trial : ScaleTrial.schedule(trials(), options.runs())) {
                 Cli.say(
                         "# %s, protected by: %s",
                         trial.text(), trial.protection().text());
-                results.put(trial, attempt(trial, pool));
-                Cli.say("# %s", ScaleReport.line(trial, results.get(trial)));
+                ScaleResult result = attempt(trial, pool);
+                results.computeIfAbsent(trial, _ -> new ArrayList<>()).add(result);
+                Cli.say("# %s", ScaleReport.line(trial, List.of(result)));
             }
             tryToDeleteServers(pool);
         }
@@ -63,8 +68,6 @@ final class ScaleScenario {
         return options.scaleCases().stream()
                 .flatMap(scaleCase -> scaleCase.trials().stream())
                 .filter(trial -> options.protections().contains(trial.protection()))
-                .distinct()
-                .sorted()
                 .toList();
     }
 

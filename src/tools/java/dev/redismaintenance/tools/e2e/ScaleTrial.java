@@ -1,8 +1,12 @@
 package dev.redismaintenance.tools.e2e;
 
+import java.util.ArrayList;
 import java.util.List;
 
-/** One measurement of the story {@code scale}, in the order of a run. The hook comes last on its servers, because it restores no roles. */
+/**
+ * One measurement of the story {@code scale}. The trials of a layout run in this order. The hook comes last, because it
+ * restores no roles, so the next trial needs new servers.
+ */
 @SuppressWarnings("ImmutableEnumChecker") // The lists are immutable.
 enum ScaleTrial {
     WARM_UP("6 pods, warm-up", ScaleLayout.SAMPLE, Protection.WEBHOOK, 0),
@@ -32,6 +36,26 @@ enum ScaleTrial {
         this.layout = layout;
         this.protection = protection;
         this.drained = List.of(drained);
+    }
+
+    /**
+     * Returns the order in which the trials run. The warm-up runs once. All rounds of one layout follow each other, so
+     * that the operator and the hook take turns, and additional workers start only for the last layout.
+     */
+    static List<ScaleTrial> schedule(List<ScaleTrial> trials, int rounds) {
+        List<ScaleTrial> order =
+                new ArrayList<>(trials.stream().filter(WARM_UP::equals).limit(1).toList());
+        for (ScaleLayout layout : ScaleLayout.values()) {
+            List<ScaleTrial> round = trials.stream()
+                    .filter(trial -> trial != WARM_UP && trial.layout == layout)
+                    .distinct()
+                    .sorted()
+                    .toList();
+            for (int number = 0; number < rounds; number++) {
+                order.addAll(round);
+            }
+        }
+        return order;
     }
 
     /** Returns the trial of the hook on the same servers. */

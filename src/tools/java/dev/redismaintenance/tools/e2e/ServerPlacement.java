@@ -20,6 +20,12 @@ import redis.clients.jedis.exceptions.JedisMovedDataException;
 
 /** Asks the servers of one cluster what it survives. Nothing here comes from the operator. */
 record ServerPlacement(DirectCluster cluster) {
+    static final int LARGE_SHARD_MEGABYTES = 1000;
+
+    /** The memory and the disk for a server of a large shard. A full copy adds a fork or a file to the data. */
+    static final String LARGE_SHARD_ROOM = "3Gi";
+
+    private static final int KEYS_PER_BATCH = 1000;
 
     /** Returns why the loss of one worker would cost a shard or the majority, or why that is not known yet. */
     Optional<String> risk() {
@@ -83,28 +89,35 @@ record ServerPlacement(DirectCluster cluster) {
                 .sum();
     }
 
-    /** Gives each shard so much data that does not compress. */
-    void load(int megabytes) {
+    /** Gives each shard this much data that does not compress, and returns the number of new keys in all shards. */
+    long load(int megabytesPerShard) {
+        int keys = LiveTraffic.keys(megabytesPerShard);
+        long loaded = 0;
+        for (Pod primary : primaries()) {
+            loaded += DirectCluster.ask(primary, server -> load(server, keys));
+        }
+        return loaded;
+    }
+
+    private static int load(Jedis primary, int keys) {
         byte[] value = new byte[4000];
         new Random(1).nextBytes(value);
-        for (Pod primary : primaries()) {
-            DirectCluster.ask(primary, server -> {
-                String tag = IntStream.range(0, 1000)
-                        .mapToObj(i -> "{" + i + "}")
-                        .filter(key -> owns(server, key))
-                        .findFirst()
-                        .orElseThrow();
-                Pipeline pipeline = server.pipelined();
-                for (int key = 0; key < LiveTraffic.keys(megabytes); key++) {
-                    pipeline.set((tag + key).getBytes(StandardCharsets.US_ASCII), value);
-                    if (key % 1000 == 0) {
-                        pipeline.sync();
-                    }
+        String prefix = IntStream.range(0, 1000)
+                .mapToObj(tag -> "data:{" + tag + "}")
+                .filter(key -> owns(primary, key))
+                .findFirst()
+                .orElseThrow();
+        try (Pipeline pipeline = primary.pipelined()) {
+            for (int key = 1; key <= keys; key++) {
+                pipeline.set((prefix + key).getBytes(StandardCharsets.US_ASCII), value);
+                if (key % KEYS_PER_BATCH == 0) {
+                    // A replica that falls behind by more than its output buffer (256 MB) would need a full copy.
+                    pipeline.waitReplicas(1, 1000);
+                    pipeline.sync();
                 }
-                pipeline.close();
-                return tag;
-            });
+            }
         }
+        return keys;
     }
 
     private static boolean owns(Jedis server, String key) {

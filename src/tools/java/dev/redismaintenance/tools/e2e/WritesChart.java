@@ -56,12 +56,13 @@ final class WritesChart {
         chart.setYAxisTitle("acknowledged writes/s");
         style(chart.getStyler());
         double end = LINES.stream()
-                .map(line -> comparison.with(line.protection()).orElseThrow().writes())
+                .map(line ->
+                        comparison.medianRun(line.protection()).orElseThrow().writes())
                 .mapToDouble(rates -> rates.get(rates.size() - 1).second())
                 .min()
                 .orElseThrow();
         for (Line line : LINES) {
-            List<Rate> rates = comparison.with(line.protection()).orElseThrow().writes().stream()
+            List<Rate> rates = comparison.medianRun(line.protection()).orElseThrow().writes().stream()
                     .filter(rate -> rate.second() >= -SECONDS_BEFORE && rate.second() <= end)
                     .toList();
             XYSeries series = chart.addSeries(

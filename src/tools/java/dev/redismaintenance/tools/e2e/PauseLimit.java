@@ -1,0 +1,19 @@
+package dev.redismaintenance.tools.e2e;
+
+import java.time.Duration;
+import java.util.Optional;
+
+/** The pause of writes from which a benchmark counts the operator as having become worse. */
+final class PauseLimit {
+    /** About twice the longest pause that a drain or an update with the operator has shown, which is 295 ms. */
+    static final Duration LIMIT = Duration.ofMillis(600);
+
+    private PauseLimit() {}
+
+    static Optional<String> violation(Spread<Duration> pauses) {
+        return pauses.median()
+                .filter(median -> median.compareTo(LIMIT) > 0)
+                .map(median -> "the median pause of writes is %s, and the limit is %s"
+                        .formatted(Table.text(median), Table.text(LIMIT)));
+    }
+}
