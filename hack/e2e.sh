@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Tests the operator in a real Kubernetes cluster: that of KUBECONFIG, or else a temporary one (hack/cluster).
+# Tests the operator in the Kubernetes cluster of KUBECONFIG, or else in a temporary cluster (hack/cluster).
 # docs/reference/tools.md has the settings. For a temporary cluster the image is built, unless E2E_IMAGE_TAR names an existing file.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
@@ -11,7 +11,7 @@ if [ -n "${KUBECONFIG:-}" ]; then
   CLASSPATH=target/test-classes:target/classes:$(cat target/e2e.classpath) exec "${e2e[@]}"
 fi
 
-# Checks first, because building the image takes minutes.
+# The machine is checked first, because building the image takes minutes.
 hack/cluster/cluster.sh check
 export E2E_OPERATOR_IMAGE=${E2E_OPERATOR_IMAGE:-localhost/redis-maintenance-operator:e2e}
 export E2E_SERVER_IMAGES=${E2E_SERVER_IMAGES:-valkey/valkey:8.1 valkey/valkey:9.1}

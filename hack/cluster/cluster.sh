@@ -61,7 +61,7 @@ load() { # TAR
     name=$(basename "$file" .pid)
     if alive "$name"; then "$here/node.sh" exec "$name" ctr -n k8s.io images import --local - <"$tar" >/dev/null; fi
   done
-  # A Node that starts later imports it last, so that it replaces an older image of the same name.
+  # A Node that starts later imports this image last, so that the image replaces an older image of the same name.
   echo "$tar" >>"$CLUSTER_STATE/conf/images"
 }
 

@@ -20,7 +20,7 @@ if [ ! -f "$tar" ]; then
   mv "$tar.part" "$tar"
 fi
 
-# The image gets its own name, because it would otherwise replace a present one of the same name on the Nodes.
+# The earlier image is renamed, because it would otherwise replace the present image of the same name on the Nodes.
 mkdir -p "$work/image" "$out"
 tar -xf "$tar" -C "$work/image"
 [ -f "$work/image/index.json" ] || die "$tar is no OCI image"

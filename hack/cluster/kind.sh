@@ -20,5 +20,6 @@ kind() {
   esac
 }
 
-# The build downloads files, and the cluster's network has no route to the outside. A caller's make must not pass its settings on.
+# make runs in the host's network, because the build downloads files and the cluster's network has no route outside.
+# The settings of the make that has started this test are removed, so that the build runs as it does for a reader.
 make() { nsenter "--net=$E2E_HOST_NETWORK" env -u MAKEFLAGS -u MAKELEVEL make "$@"; }

@@ -40,7 +40,7 @@ network_up() {
   ip -n "$namespace" link set lo up
   ip -n "$namespace" address add "$(node_address "$n")/24" dev eth0
   ip -n "$namespace" link set eth0 up
-  # The tests and the API server reach pods; there is no default route, so nothing leaves.
+  # This route lets the tests and the API server reach the pods. There is no default route, so no packet leaves.
   ip route replace "$(node_pods "$n")" via "$(node_address "$n")"
   for other in $(seq 0 19); do
     [ "$other" = "$n" ] || ip -n "$namespace" route replace "$(node_pods "$other")" via "$(node_address "$other")"
@@ -76,7 +76,7 @@ stop() {
   network_down
 }
 
-# The node controller removes its taints some time after the condition has changed.
+# The node controller removes a Node's taints only some time after the Node has become Ready.
 booted() {
   kubectl get node "$name" -o json | jq -e --arg boot "$(cat "$disk/faked/boot_id")" \
     '.status.nodeInfo.bootID == $boot and any(.status.conditions[]; .type == "Ready" and .status == "True")

@@ -32,7 +32,8 @@ watched persistentvolumes | while read -r pv; do
 done &
 
 watched persistentvolumeclaims --all-namespaces | while read -r claim; do
-  # The controller manager names the provisioner when a volume is due: for the class local, after the scheduler has chosen a Node.
+  # The controller manager writes the provisioner's name into a claim when its volume should be created.
+  # For the class local, it does so only after the scheduler has chosen a Node.
   read -r by phase name node < <(jq -r '.metadata.annotations as $a | [$a["volume.kubernetes.io/storage-provisioner"] // "nobody",
     .status.phase, "pvc-" + .metadata.uid, $a["volume.kubernetes.io/selected-node"] // ""] | join(" ")' <<<"$claim")
   [ "$phase" = Pending ] || continue
@@ -42,7 +43,7 @@ watched persistentvolumeclaims --all-namespaces | while read -r claim; do
     redis-maintenance/local) [ -n "$node" ] || continue; where=(kubernetes.io/hostname "$node") ;;
     *) continue ;;
   esac
-  # One claim is seen several times; kubelet may have changed the mode of its directory meanwhile.
+  # The watch reports a claim several times. An existing directory stays as it is, as kubelet may have changed its mode.
   [ -d "$path" ] || install -d -m 755 "$path"
   volume "$name" "$path" "${where[@]}" <<<"$claim" | kubectl create -f - 2>&1 | grep -v AlreadyExists || true
 done

@@ -8,7 +8,10 @@ final class Advice {
     private static final Pattern START =
             Pattern.compile("for pod in |(if )?kubectl (exec|patch|label|rollout undo|get secret|delete pdb) ");
 
-    /** A command ends with the message, with a full stop after a blank, or with one after its last quote, loop or namespace. */
+    /**
+     * Finds the end of a command in a message. A command ends with the message, or at a full stop that follows a blank,
+     * a quote, the end of a loop or the namespace.
+     */
     private static final Pattern END = Pattern.compile("(?<= |'|; done|" + Kube.NAMESPACE + ")\\. [A-Z]|$");
 
     private Advice() {}

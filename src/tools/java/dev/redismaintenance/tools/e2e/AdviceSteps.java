@@ -16,12 +16,15 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** The {@link HoldCase}s in which a user knows nothing but the message. A step throws unless its commands end the hold. */
+/**
+ * The {@link HoldCase}s in which the test does only what the operator's message advises, as a user would. A step throws
+ * unless the commands of the message end the hold.
+ */
 record AdviceSteps(HoldSteps steps) {
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final String CACHE = "--maxmemory-policy allkeys-lru --repl-backlog-size 1mb --maxmemory ";
 
-    /** Each of the three shards then has 33 MB. */
+    /** The size of a value in bytes, chosen so that each of the three shards has 33 MB. */
     private static final int LARGE = 330_000;
 
     private static final int SMALL = 10;
@@ -64,7 +67,10 @@ record AdviceSteps(HoldSteps steps) {
         steps.finishUpdate();
     }
 
-    /** These servers refuse the command of the message, so the user takes the steps that follow it. */
+    /**
+     * Servers that demand a client certificate refuse the command in the message, so the test takes the alternative
+     * steps that the message names.
+     */
     void mutualTls() {
         cluster().withMutualTls().create(0, SMALL);
         cluster().protect();
@@ -93,13 +99,16 @@ record AdviceSteps(HoldSteps steps) {
         return changed;
     }
 
-    /** Starts an update with a new authority. Returns the message of its hold once all pods have the new files. */
+    /**
+     * Starts an update with a new certificate authority. Returns the message with which the operator holds the update,
+     * once all pods have the new certificate files.
+     */
     private String replaceAuthority() {
         cluster().newCertificates();
         Kube.in("rollout", "restart", "statefulset/" + cluster().name);
         String message = held("has a new certificate authority");
         String updated = cluster().pod(5);
-        // the kubelet changes the files of a running pod within a minute or two
+        // The kubelet updates the Secret's files in a running pod within a minute or two.
         Polling.untilNothing(
                 "the new files",
                 TIMEOUT,
@@ -114,7 +123,10 @@ record AdviceSteps(HoldSteps steps) {
         return Kube.in("exec", pod, "-c", "server", "--", "cat", "/tls/ca.crt");
     }
 
-    /** The user of the annotation has no spec, so the message has to say where the field goes. */
+    /**
+     * A user of automatic maintenance writes no NodeMaintenance, so the message has to say where to set
+     * {@code allowKeyLoss}.
+     */
     void keyLoss() {
         cluster().with("OPTIONS", CACHE + "48mb").apply(cluster().name, 3);
         cluster().form(cluster().awaitPods(3), List.of(), LARGE);
@@ -133,7 +145,10 @@ record AdviceSteps(HoldSteps steps) {
                 .values());
     }
 
-    /** The first message is outdated when it is followed: the pod that it names has become the primary. */
+    /**
+     * The test follows the first message only after the replica that it names has become the primary. The outdated
+     * command must not delete that pod.
+     */
     void movedReplica() {
         List<List<Pod>> byWorker = createPodsByWorker();
         List<Pod> replicas =
@@ -174,7 +189,7 @@ record AdviceSteps(HoldSteps steps) {
                         byWorker.stream().map(pods -> pods.get(1)).toList(),
                         SMALL);
         cluster().protect();
-        // each verdict has one swap, and three shards need two
+        // Each verdict advises one swap of replicas, and three shards need two swaps.
         String first = verdict("Resilient", "ShardOnOneWorker");
         Advice.follow(first);
         Polling.untilNothing(
@@ -230,7 +245,10 @@ record AdviceSteps(HoldSteps steps) {
         verdict("Drainable", "AllWorkersDrainable");
     }
 
-    /** Waits for the reason, and returns its message. A change of the annotation makes the operator check at once. */
+    /**
+     * Waits until the condition has this reason, and returns its message. The method changes an annotation, which makes
+     * the operator check the cluster at once.
+     */
     private String verdict(String type, String reason) {
         Kube.in(
                 "annotate",

@@ -8,7 +8,10 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** The {@link RestraintCase}s about a cluster with a fault. A hold has to name that fault at once, and must not outlast it. */
+/**
+ * The {@link RestraintCase}s about a cluster that has a fault. When the operator holds a pod, it has to name the fault
+ * at once, and it has to let the pod go when the fault is repaired.
+ */
 final class CauseSteps {
     private static final String COMMAND = "kubectl exec ";
 
@@ -107,7 +110,9 @@ final class CauseSteps {
         drainAgainstFailedBudget();
     }
 
-    /** A budget that has failed from its start never gets an {@code observedGeneration} (measured on Kubernetes 1.34). */
+    /**
+     * A budget that Kubernetes could never evaluate gets no {@code observedGeneration} (measured on Kubernetes 1.34).
+     */
     void failedNewBudget() {
         cluster.create();
         runJob();
@@ -115,7 +120,10 @@ final class CauseSteps {
         drainAgainstFailedBudget();
     }
 
-    /** Kubernetes cannot count the pods that a Job should have, so a budget that selects this pod allows nothing. */
+    /**
+     * Kubernetes cannot count the pods that a Job should have. So a budget that selects the Job's pod allows no
+     * eviction.
+     */
     private void runJob() {
         Kube.apply("""
                 apiVersion: batch/v1
@@ -156,7 +164,7 @@ final class CauseSteps {
                 },
                 cause);
         cluster.requireRunning(pods, "was evicted against the budget");
-        // The message advises an editor, so the test narrows the selector with a patch.
+        // The message advises editing the budget by hand, so the test narrows the selector with a patch instead.
         Kube.typed(
                 "--namespace",
                 Kube.NAMESPACE,
@@ -173,7 +181,10 @@ final class CauseSteps {
         run.awaitDrainable();
     }
 
-    /** The command changes only running servers. So each evicted pod lacks the password again, and the next hold has to say so too. */
+    /**
+     * The advised command sets {@code masterauth} only on the running servers. So the successor of each evicted pod
+     * lacks the setting again, and the message of the next hold has to name the setting too.
+     */
     void noMasterauth() {
         cluster.with("IMAGE", "redis:7.0")
                 .with("PROGRAM", "redis-server")

@@ -3,7 +3,9 @@ package dev.redismaintenance.tools.e2e;
 import java.util.Locale;
 import java.util.Optional;
 
-/** What happens to the pod of the primary that the client libraries use. {@code E2E_CLIENT_CASES} selects among these. */
+/**
+ * What happens to the pod of the primary that the client libraries use. {@code E2E_CLIENT_CASES} selects among these.
+ */
 enum ClientCase {
     /** The pod is deleted as soon as the maintenance is Ready. */
     HANDOVER(Optional.of("")),

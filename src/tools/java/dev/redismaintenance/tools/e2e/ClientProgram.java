@@ -20,7 +20,7 @@ record ClientProgram(String library, boolean recommended, String key, Path log, 
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile());
         builder.environment().putAll(settings);
-        // each program has its own script, so that none loads it for another
+        // Each program has its own Lua script, so that no program loads a script that another program needs.
         builder.environment()
                 .putAll(Map.of(
                         "KEY",
@@ -40,7 +40,7 @@ record ClientProgram(String library, boolean recommended, String key, Path log, 
         }
     }
 
-    /** Returns what has not succeeded yet. */
+    /** Returns what the program has not yet done successfully, or empty if all its workloads run. */
     Optional<String> missing() {
         String text = String.join("\n", lines());
         return WORKLOADS.stream()

@@ -8,7 +8,7 @@ import java.util.stream.Collectors;
 /**
  * The result of one {@link ClientCase}.
  *
- * @param staleClients the message of that condition when the maintenance became Ready
+ * @param staleClients the message of the condition StaleClients at the time when the maintenance became Ready
  */
 record ClientResult(ClientCase tried, List<Program> programs, Optional<String> staleClients) {
     /**
@@ -17,7 +17,7 @@ record ClientResult(ClientCase tried, List<Program> programs, Optional<String> s
      */
     private static final int TOLERATED_ERRORS_OF_NODE_REDIS = 2;
 
-    /** @param lost the number of acknowledged writes that the list lacks */
+    /** @param lost the number of acknowledged writes that are missing from the program's list on the server */
     record Program(String library, boolean recommended, Map<String, WorkloadResult> workloads, long lost) {}
 
     List<String> violations() {
@@ -52,7 +52,7 @@ record ClientResult(ClientCase tried, List<Program> programs, Optional<String> s
                                 .collect(Collectors.joining());
     }
 
-    /** The programs stand in pairs: the defaults, then the recommended settings. */
+    /** Each library has two consecutive programs: first with its defaults, then with the recommended settings. */
     private static String table(List<ClientResult> results, String workload, String title) {
         StringBuilder text = new StringBuilder("\n| " + title + " | settings |");
         results.forEach(

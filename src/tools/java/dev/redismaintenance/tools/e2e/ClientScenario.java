@@ -26,11 +26,17 @@ import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.Protocol;
 
-/** Runs real client libraries through one {@link ClientCase} on a new sample cluster. They run on this machine, and use pod addresses. */
+/**
+ * Runs real client libraries through one {@link ClientCase} on a new sample cluster. The libraries run on this machine,
+ * and connect to the addresses of the pods.
+ */
 final class ClientScenario {
     private static final String NAME = "clients";
     private static final Path LOGS = Path.of("target", "clients");
-    /** The libraries get this long to recover from the deletion of the pod, and at least a quarter of it after the maintenance. */
+    /**
+     * The time that the libraries get to recover from the deletion of the pod. At least a quarter of this time passes
+     * after the end of the maintenance.
+     */
     private static final Duration WATCHED = Duration.ofSeconds(60);
 
     private final KubernetesClient client;
@@ -73,7 +79,8 @@ final class ClientScenario {
     }
 
     private static void publish(ClusterClient servers, String channel) {
-        // a replica accepts SPUBLISH too, so no redirection tells of the new primary before the old pod is gone
+        // A replica accepts SPUBLISH too, so the old primary sends no redirection. The client learns of the new primary
+        // only when a call fails.
         if (servers.call(Protocol.Command.SPUBLISH, channel, "1").isEmpty()) {
             servers.refresh();
         }
@@ -114,7 +121,7 @@ final class ClientScenario {
                 Path log = LOGS.resolve(tried.text() + "-" + programs.size() + ".log");
                 programs.add(ClientProgram.start(line, recommended, tag + programs.size(), settings, log));
             }
-            // the programs start in turn, because their timeouts would expire while all compete for the processors
+            // The programs start in turn, because their timeouts would expire if all competed for the processors.
             Waiting.untilNothing(
                     "the client programs",
                     Duration.ofMinutes(1),

@@ -14,7 +14,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** Prints how the servers' pods and the maintenances change, and counts them. A watch also sees those that exist only for a moment. */
+/**
+ * Prints how the servers' pods and the maintenances change, and counts them. Unlike polling, a watch also sees the
+ * objects that exist only for a moment.
+ */
 final class ClusterWatch implements AutoCloseable {
     static final String DRAINABLE = "redis-maintenance.dev/drainable";
     static final String ASKED_TO_LEAVE = "redis-maintenance.dev/asked-to-leave";
@@ -78,7 +81,7 @@ final class ClusterWatch implements AutoCloseable {
                         .findFirst());
     }
 
-    /** Returns the pods that have a request or a release. */
+    /** Returns the pods that the operator has marked as asked to leave or as drainable. */
     List<String> markedPods() {
         return pods.getStore().list().stream()
                 .map(Pod::getMetadata)

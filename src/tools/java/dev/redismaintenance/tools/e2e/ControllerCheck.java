@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 /** Compares {@link StatefulSetRules} with the real controller: both must replace the same pods in the same order. */
 final class ControllerCheck {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
-    /** The controller acts within a second, so this much silence shows that it does no more. */
+    /** The controller acts within a second. If nothing changes for this long, the controller has finished. */
     private static final Duration SILENCE = Duration.ofSeconds(6);
 
     private static final int NONE = -1;
@@ -70,7 +70,7 @@ final class ControllerCheck {
         }
     }
 
-    /** Returns the ordinals that the rules replace until they stand still. */
+    /** Applies the rules until they replace no further pod, and returns the ordinals of the replaced pods. */
     private static List<Integer> simulate(StatefulSetRules rules, Version wanted, Map<Integer, Version> pods) {
         rules.ordinals().forEach(n -> pods.putIfAbsent(n, wanted));
         List<Integer> replaced = new ArrayList<>();
@@ -109,7 +109,10 @@ final class ControllerCheck {
                 .strip();
     }
 
-    /** Kubernetes merges the events of a pod that is deleted again, so only the first update of a set shows its order. */
+    /**
+     * Kubernetes merges the events of a pod that is deleted a second time. So the events show the order of the
+     * deletions only for the first update of a StatefulSet.
+     */
     private static List<String> deleted(String set) {
         String messages = Kube.in(
                 "get",

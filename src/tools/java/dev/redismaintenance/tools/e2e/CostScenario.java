@@ -7,7 +7,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Measures what the drain of ten of 30 pods, or a loop of drains, costs the operator and the API server, with the return. */
+/**
+ * Measures what a drain and the return of its pods cost the operator and the API server. A case drains either ten of 30
+ * pods, or the workers of the sample cluster in a loop.
+ */
 record CostScenario(KubernetesClient client, Options options, Installation installation) {
     private static final Duration DRAIN_TIMEOUT = Duration.ofMinutes(10);
     private static final String LIMIT = "resources: { limits: { cpu: 200m } }\n";

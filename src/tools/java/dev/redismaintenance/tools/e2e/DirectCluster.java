@@ -10,7 +10,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import redis.clients.jedis.Jedis;
 
-/** Forms and inspects one cluster through the addresses of its pods. With many pods, {@link ServerPods} would run kubectl too often. */
+/**
+ * Forms and inspects one cluster through the addresses of its pods. With many pods, {@link ServerPods} would run
+ * kubectl too often.
+ */
 record DirectCluster(List<Pod> pods, Optional<String> password) {
     private static final int PORT = 6379;
     private static final int SLOTS = 16384;
@@ -24,7 +27,7 @@ record DirectCluster(List<Pod> pods, Optional<String> password) {
         form(shards.stream().map(Shard::primary).toList(), shards);
     }
 
-    /** @param shards those that have a replica */
+    /** @param shards the shards that have a replica */
     void form(List<String> primaries, List<Shard> shards) {
         for (int i = 0; i < primaries.size(); i++) {
             int shard = i;
@@ -34,7 +37,7 @@ record DirectCluster(List<Pod> pods, Optional<String> password) {
                 return server.clusterSetConfigEpoch(shard + 1L);
             });
         }
-        // Every pair meets, because gossip alone takes long in a large cluster.
+        // Each server meets every other server directly, because gossip alone takes long in a large cluster.
         for (int i = 1; i < pods.size(); i++) {
             List<Pod> earlier = pods.subList(0, i);
             ask(

@@ -19,7 +19,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** The evictions, updates and deletions that {@code E2E_CASES} selects. {@code docs/reference/tools.md} describes each. */
+/**
+ * The evictions, updates and deletions that {@code E2E_CASES} selects. {@code docs/reference/tools.md} describes each.
+ */
 @SuppressWarnings("ImmutableEnumChecker") // The steps have no state, and the set is never changed.
 enum DisruptionCase {
     ONE_WORKER(DisruptionSteps::drainOne),
@@ -100,7 +102,10 @@ enum DisruptionCase {
                 : Protection.WEBHOOK;
     }
 
-    /** Returns the values of the chart. Cases that wait for a request to expire shorten its life. */
+    /**
+     * Returns the values of the chart. The cases that wait for an eviction request to expire shorten the request's
+     * lifetime.
+     */
     String chartValues() {
         return "automatic: { enabled: true, webhook: { enabled: true%s } }\n"
                 .formatted(this == EXPIRY || this == NO_ROOM ? ", requestSeconds: 30" : "");

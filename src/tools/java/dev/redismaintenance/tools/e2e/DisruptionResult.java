@@ -42,7 +42,7 @@ record DisruptionResult(
         return timed.stream().mapToInt(step -> step.attempts().orElse(0)).max().orElse(0);
     }
 
-    /** Returns the requirements that do not hold. A cluster without the annotation is only measured. */
+    /** Returns the requirements that do not hold. A cluster that the operator does not protect has no requirements. */
     List<String> violations() {
         return disruption.requirements().stream()
                 .filter(requirement -> protection.annotated() && !requirement.holdsFor(this))

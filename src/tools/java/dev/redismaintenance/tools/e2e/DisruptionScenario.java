@@ -11,7 +11,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** Runs one {@link DisruptionCase} under client traffic on a new cluster, with the operator and its webhook installed. */
+/**
+ * Runs one {@link DisruptionCase} under client traffic on a new cluster, with the operator and its webhook installed.
+ */
 final class DisruptionScenario {
     private final KubernetesClient client;
     private final Options options;
@@ -71,7 +73,7 @@ final class DisruptionScenario {
         TrafficPod traffic = TrafficPod.start(options, RollingCluster.client(servers, workers), megabytes);
         try (ClusterWatch watch = new ClusterWatch(client, servers)) {
             DisruptionSteps steps = new DisruptionSteps(cluster, watch, operator, installation);
-            // The picture shows the undisturbed rate first.
+            // The picture begins with a few seconds of undisturbed writes, so the case waits for these writes.
             traffic.awaitWrites((long) WritesChart.SECONDS_BEFORE * options.operations() / 2);
             Instant disrupted = Instant.now();
             disruption.run(steps);

@@ -8,7 +8,10 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
-/** What each {@link DisruptionCase} does to a cluster under traffic. A step throws if Kubernetes does not behave as the case requires. */
+/**
+ * What each {@link DisruptionCase} does to a cluster under traffic. A step throws if Kubernetes does not behave as the
+ * case requires.
+ */
 final class DisruptionSteps {
     private static final Duration RETRY = Duration.ofSeconds(5);
     private static final Duration PROBE = Duration.ofSeconds(3);
@@ -56,8 +59,8 @@ final class DisruptionSteps {
     void drainWhileReplicaCopies() {
         String replica = cluster.replicaOf(cluster.primaryOn(first));
         kubectl("delete", "pod", replica);
-        // A tuned replica is not ready before it is in sync, so the drain waits only for its start and for one more
-        // probe.
+        // With the tuned readiness probe, a replica is not ready before it is in sync. So the test waits only until the
+        // replica has started and has been probed once more.
         await("the start of " + replica, () -> cluster.isRunning(replica));
         Polling.pause(PROBE);
         require(!SampleCluster.inSync(replica), replica + " is in sync before the drain has begun");
@@ -142,7 +145,10 @@ final class DisruptionSteps {
         workers.subList(0, 2).forEach(worker -> Kube.typed("uncordon", worker));
     }
 
-    /** The order is neither that of the cordons nor that of the names, and no drain waits for the cluster to recover. */
+    /**
+     * Drains the workers in an order that differs from the order of their cordons and of their names. No drain waits
+     * for the cluster to recover from the previous drain.
+     */
     void cordonAllAndDrain() {
         workers.forEach(worker -> Kube.typed("cordon", worker));
         List.of(2, 0, 1).forEach(index -> drain(workers.get(index)));

@@ -29,7 +29,10 @@ record Drain(boolean finished, int attempts) {
         }
     }
 
-    /** Starts the drain again after a failed call of a webhook, which kubectl does not repeat. Any other failure is thrown. */
+    /**
+     * Starts the drain again if a call of a webhook has failed, because kubectl gives up on that error. Any other
+     * failure is thrown.
+     */
     static void untilFinished(String machine, Duration atMost, String... options) {
         Instant end = Instant.now().plus(atMost);
         while (true) {

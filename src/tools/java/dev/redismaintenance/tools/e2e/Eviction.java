@@ -6,7 +6,10 @@ import java.util.Optional;
 enum Eviction {
     REAL("", "{}"),
     DRY_RUN_IN_QUERY("?dryRun=All", "{}"),
-    /** A dry run from the operator's namespace is refused whenever the pod is held. */
+    /**
+     * The operator's own probe: a dry run from the operator's namespace, which the webhook refuses whenever it holds
+     * the pod.
+     */
     PROBE("?dryRun=All", "{}"),
     /** {@code kubectl drain --dry-run=server} sends this form. */
     DRY_RUN_IN_OPTIONS("", "{\"dryRun\":[\"All\"]}");
@@ -27,7 +30,9 @@ enum Eviction {
                 : new String[0];
     }
 
-    /** Returns the message of a refusal with status 429. Any other error is thrown, because drain tools do not retry it. */
+    /**
+     * Returns the message of a refusal with status 429. Any other error is thrown, because drain tools do not retry it.
+     */
     Optional<String> refusal(String pod) {
         String body =
                 "{\"apiVersion\":\"policy/v1\",\"kind\":\"Eviction\",\"metadata\":{\"name\":\"%s\"},\"deleteOptions\":%s}"

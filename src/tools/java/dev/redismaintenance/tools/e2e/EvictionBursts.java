@@ -18,7 +18,10 @@ record EvictionBursts(ReleaseRun run) {
     private static final int EVICTIONS = 30;
     private static final int BURSTS_PER_RESTART = 10;
 
-    /** The Lease keeps the primaries held for any length of time, because no handover can begin. */
+    /**
+     * The test takes the namespace's Lease, so that the operator cannot begin a handover. The primaries then stay held
+     * for as long as the bursts last.
+     */
     void send() {
         ReleaseCluster cluster = run.cluster();
         cluster.create();
@@ -55,13 +58,14 @@ record EvictionBursts(ReleaseRun run) {
                 require(
                         !outcomes.containsKey(Evictions.Outcome.EVICTED),
                         "burst " + burst + " has evicted a held pod: " + outcomes);
-                // The first bursts meet no update, so that connections also stay idle for ten seconds.
+                // The operator is not restarted during the first bursts, so that the test also covers connections that
+                // have been idle for ten seconds.
                 if (burst % BURSTS_PER_RESTART == 4 && restart.isDone()) {
                     restart.join();
                     restart = CompletableFuture.runAsync(OperatorPods::restart, threads);
                 }
-                // The rate is fixed, so that later bursts meet any timer that an earlier one has started in the
-                // webhook.
+                // The bursts come at a fixed rate, so that a later burst coincides with any timer that an earlier burst
+                // has started in the webhook.
                 Polling.pause(Duration.between(Instant.now(), first.plus(Evictions.RETRY.multipliedBy(burst))));
             }
             restart.join();

@@ -16,7 +16,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Evicts pods from this process, with one request for each attempt. {@link Eviction} starts kubectl, which bursts cannot afford. */
+/**
+ * Evicts pods from this process, with one request for each attempt. {@link Eviction} starts kubectl for each attempt,
+ * which is too slow for bursts.
+ */
 final class Evictions {
     /** The pause of {@code kubectl drain} between two attempts. */
     static final Duration RETRY = Duration.ofSeconds(5);
@@ -61,7 +64,7 @@ final class Evictions {
                 .adapt(KubernetesClient.class);
     }
 
-    /** Asks once, for this pod and no successor of it. */
+    /** Sends one eviction. The request names the pod's UID, so it cannot evict a successor with the same name. */
     Answer ask(Pod pod) {
         String name = pod.getMetadata().getName();
         var eviction = new EvictionBuilder()
@@ -95,7 +98,10 @@ final class Evictions {
         }
     }
 
-    /** One call of client-go repeats a request up to ten times, for as long as the refusal has Retry-After ({@code with_retry.go}). */
+    /**
+     * One call of client-go repeats a request up to ten times, for as long as the refusal has Retry-After
+     * ({@code with_retry.go}).
+     */
     Answer askLikeClientGo(Pod pod) {
         Answer answer = askAndShow(pod);
         for (int retries = 0; retries < 10 && answer.outcome() == Outcome.REFUSED_BRIEFLY; retries++) {
@@ -111,7 +117,7 @@ final class Evictions {
         return answer;
     }
 
-    /** Asks at once, and then every second for this long. */
+    /** Tries to evict the pod every second for the given time, and fails if the pod is evicted. */
     void requireHeld(Pod pod, Duration time, String because) {
         Instant end = Instant.now().plus(time);
         Answer answer;
@@ -123,7 +129,10 @@ final class Evictions {
         Cli.say("# %s is held: %s", pod.getMetadata().getName(), answer.message());
     }
 
-    /** Repeats refusals and failed calls, as a user would. */
+    /**
+     * Repeats each eviction after a refusal or a failed call of the webhook, as a user would, until all the pods are
+     * gone.
+     */
     void untilGone(List<Pod> pods, Duration atMost) {
         Instant end = Instant.now().plus(atMost);
         List<Pod> left = new ArrayList<>(pods);

@@ -4,9 +4,15 @@ import java.time.Duration;
 import java.util.Optional;
 import redis.clients.jedis.Jedis;
 
-/** The {@link ReleaseCase}s in which nothing shows that the cluster can do without a pod or a worker. */
+/**
+ * The {@link ReleaseCase}s in which the operator has no proof that the cluster can do without a pod or a worker, and so
+ * must not release the pod.
+ */
 final class EvidenceSteps {
-    /** A wrong release takes about five seconds, and up to 15 while other cases keep two cores busy (measured). */
+    /**
+     * How long a pod must stay held. An operator that wrongly releases a pod does so after about five seconds, or after
+     * up to 15 seconds while other cases keep two cores busy (measured).
+     */
     private static final Duration HOLD = Duration.ofSeconds(25);
 
     private static final String EXPORTER =
@@ -22,7 +28,10 @@ final class EvidenceSteps {
         this.cluster = run.cluster();
     }
 
-    /** The peers know the primary only by the address of its Service, so their answers do not name its pod. */
+    /**
+     * The other servers know the primary only by the address of its Service. So while the primary is silent, no answer
+     * tells the operator that this pod is a primary.
+     */
     void silentPrimary() {
         cluster.create();
         Kube.apply("""
@@ -52,7 +61,10 @@ final class EvidenceSteps {
         finishDrain(worker);
     }
 
-    /** The primary would exit when its replica returns with a new address, because it cannot write {@code nodes.conf}. */
+    /**
+     * The replica must stay while its primary cannot write to its directory. The replica would return with a new
+     * address, and the primary would exit because it cannot store that address in {@code nodes.conf}.
+     */
     void failedSave() {
         cluster.create();
         cluster.protect();
@@ -62,18 +74,22 @@ final class EvidenceSteps {
         cluster.awaitInfo(cluster.primary(), "rdb_last_bgsave_status:err");
         run.requireHeld(cluster.replica(), HOLD, "its primary cannot save");
         cluster.shell(cluster.primary(), "chmod 755 /data/server");
-        // The server also repeats a failed save by itself, and refuses a second one meanwhile.
+        // The server also repeats a failed save by itself, and refuses a second save meanwhile. So this save is
+        // scheduled.
         cluster.shell(cluster.primary(), "valkey-cli bgsave schedule");
         cluster.awaitInfo(cluster.primary(), "rdb_last_bgsave_status:ok");
         run.evictAndFinish(cluster.replica());
     }
 
-    /** The repair is a failover, because the deleted primary would return empty before its peers miss it. */
+    /**
+     * The test ends the situation with a failover. Otherwise the deleted primary would return without its keys before
+     * the other servers notice that it was gone.
+     */
     void terminatingPrimary() {
         cluster.create();
         cluster.protect();
         cluster.shell(cluster.primary(), "touch /faults/slow-stop");
-        // the deletion of a collection gets no handover
+        // The test deletes the pod as a collection, because the operator makes no handover for such a request.
         Kube.typed(
                 "delete",
                 "--raw",
@@ -96,7 +112,10 @@ final class EvidenceSteps {
         run.evictAndFinish(cluster.primary());
     }
 
-    /** A drain is another case, because the operator then has to find out which pods of the worker are nodes. */
+    /**
+     * A drain differs from a single eviction, because the operator first has to find out which pods of the worker are
+     * Redis nodes.
+     */
     void wrongPortInDrain() {
         createWithWrongPort();
         String worker = cluster.workerOf(cluster.primary());
@@ -105,7 +124,7 @@ final class EvidenceSteps {
         finishDrain(worker);
     }
 
-    /** The wrong port comes before the protection, so that the operator has never seen the servers. */
+    /** Sets the wrong port before the cluster is protected, so that the operator has never reached the servers. */
     private void createWithWrongPort() {
         cluster.with("SIDECAR", EXPORTER).create();
         cluster.annotate("redis-maintenance.dev/connection={port: 9121}");

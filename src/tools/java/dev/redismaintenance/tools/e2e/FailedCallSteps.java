@@ -52,7 +52,10 @@ final class FailedCallSteps {
         run.finish();
     }
 
-    /** The freed pod is a replica of another shard, because the held primary would take the keys with it. */
+    /**
+     * After the command that frees the pods, the test evicts a replica of another shard. Evicting the held primary
+     * would lose its keys.
+     */
     void noOperator() {
         String unrelated = cluster.name + "-unrelated";
         createWithWaitingReplica();
@@ -87,7 +90,10 @@ final class FailedCallSteps {
         cluster.ask(cluster.primary(), server -> server.configSet(COPY_DELAY, "0"));
     }
 
-    /** The API server keeps its connection to one of the two pods, and nothing tells to which. */
+    /**
+     * Freezes both operator pods in turn, because the API server keeps its connection to one of them, and the test
+     * cannot tell to which pod.
+     */
     private void freezeEachOperatorPod(Runnable meanwhile) {
         OperatorFaults faults = new OperatorFaults(
                 new OperatorPods(run.client(), List.of()), run.options().power());
@@ -101,7 +107,10 @@ final class FailedCallSteps {
         require(failed.total() > 0, "no call has failed, so the case has shown nothing");
     }
 
-    /** A change of the StatefulSet ends its controller's growing pause, so that it asks again every second. */
+    /**
+     * The StatefulSet controller waits longer after each refusal. The test changes the StatefulSet every second, which
+     * makes the controller try the deletion again at once.
+     */
     private void requireUpdateHeld(Pod primary, Duration time) {
         Instant end = Instant.now().plus(time);
         while (Instant.now().isBefore(end)) {

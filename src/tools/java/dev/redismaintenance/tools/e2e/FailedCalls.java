@@ -6,8 +6,8 @@ import java.util.stream.Stream;
 /**
  * The API server's counts of webhook calls that got no answer.
  *
- * @param open the calls after which it admitted the request
- * @param closed the calls after which it refused the request
+ * @param open the failed calls after which the API server admitted the request
+ * @param closed the failed calls after which the API server refused the request
  */
 record FailedCalls(long open, long closed) {
     private static final String OPEN = "apiserver_admission_webhook_fail_open_count{";

@@ -4,7 +4,10 @@ import io.fabric8.kubernetes.api.model.Pod;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** A drain whose attempts the caller makes one by one, so that it can read the refusals and check the cluster in between. */
+/**
+ * A drain whose attempts the caller makes one by one, so that it can read the refusals and check the cluster in
+ * between.
+ */
 final class HeldDrain {
     private final Evictions evictions;
     private final List<Pod> pods;

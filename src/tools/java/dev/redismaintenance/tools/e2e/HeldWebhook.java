@@ -6,10 +6,16 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import java.time.Duration;
 import java.util.Optional;
 
-/** The second ValidatingWebhookConfiguration, whose entries keep held pods from stopping when a call fails. */
+/**
+ * The operator's second ValidatingWebhookConfiguration. It has entries for the held pods, so that the API server
+ * refuses to stop these pods when a call of the webhook fails.
+ */
 final class HeldWebhook {
     static final String NAME = Chart.NAME + "-webhook-held";
-    /** The operator needs about a second after the first refusal to write the entry. A call can fail open until then. */
+    /**
+     * The operator writes the entry for a pod about a second after the first refusal. Until then, a failed call lets
+     * the pod stop.
+     */
     static final Duration DELAY = Duration.ofSeconds(3);
 
     private HeldWebhook() {}

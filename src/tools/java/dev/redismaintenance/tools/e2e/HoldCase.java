@@ -3,7 +3,10 @@ package dev.redismaintenance.tools.e2e;
 import java.util.Locale;
 import java.util.function.Consumer;
 
-/** The situations from public reports that {@code E2E_HOLD_CASES} selects. {@code docs/reference/tools.md} describes each. */
+/**
+ * The situations from public reports that {@code E2E_HOLD_CASES} selects. {@code docs/reference/tools.md} describes
+ * each.
+ */
 @SuppressWarnings("ImmutableEnumChecker") // The steps have no state.
 enum HoldCase {
     CRASHED_REPLICA(HoldSteps::crashedReplica),
@@ -37,12 +40,15 @@ enum HoldCase {
         steps.accept(on);
     }
 
-    /** A cordon would keep the pods of other cases from their volumes. */
+    /**
+     * A case that cordons a worker runs alone, because the cordon would keep the pods of other cases from their
+     * volumes.
+     */
     boolean runsAlone() {
         return this == SHORT_ATTEMPTS || this == BUDGETS || this == MOVED_REPLICA;
     }
 
-    /** Returns the name in {@code E2E_HOLD_CASES}, which is also that of its cluster. */
+    /** Returns the name in {@code E2E_HOLD_CASES}, which is also the name of the case's cluster. */
     String text() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }

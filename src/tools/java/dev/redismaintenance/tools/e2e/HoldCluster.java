@@ -40,7 +40,10 @@ final class HoldCluster {
         return this;
     }
 
-    /** The servers' command line client also reads its password from this variable. */
+    /**
+     * Gives the servers their password in {@code VALKEYCLI_AUTH}, from which {@code valkey-cli} in the pods reads it
+     * too.
+     */
     HoldCluster withPasswordFrom(String secret) {
         return with("ENV", passwordVariable(secret))
                 .with("OPTIONS", "--requirepass $VALKEYCLI_AUTH --masterauth $VALKEYCLI_AUTH");
@@ -54,7 +57,7 @@ final class HoldCluster {
         cliOptions = "--user " + user;
     }
 
-    /** Creates the Secret of the servers' certificates, or gives it a new authority. */
+    /** Creates the Secret with the servers' certificates, or replaces them with certificates of a new authority. */
     void newCertificates() {
         certificates(TestCertificates.forNames(name + ".test").secretData());
     }
@@ -73,7 +76,7 @@ final class HoldCluster {
                 .getData();
     }
 
-    /** The nodes show each other their certificates, and clients need none. */
+    /** Switches TLS on. The servers authenticate each other with certificates, and clients need no certificate. */
     HoldCluster withTls() {
         newCertificates();
         cliOptions = "--tls --insecure";
@@ -98,7 +101,7 @@ final class HoldCluster {
         Kube.apply(Manifest.of("holds", all));
     }
 
-    /** Creates six pods, and makes those from this index on the three primaries. */
+    /** Creates six pods. The three pods from the index {@code firstPrimary} on become the primaries. */
     void create(int firstPrimary, int valueBytes) {
         apply(name, 6);
         List<Pod> pods = awaitPods(6);
@@ -119,7 +122,7 @@ final class HoldCluster {
         load(primaries.get(0), valueBytes);
     }
 
-    /** Makes a cluster without replicas, which one empty node joins. */
+    /** Forms a cluster without replicas, and adds one empty node as a spare. */
     void formWithSpare(List<Pod> primaries, Pod spare) {
         String pod = spare.getMetadata().getName();
         cli(
@@ -172,12 +175,15 @@ final class HoldCluster {
                 "{\"spec\":{\"updateStrategy\":{\"rollingUpdate\":{\"partition\":" + partition + "}}}}");
     }
 
-    /** A long time pauses an update, whose pods stay outdated. */
+    /** A high value pauses a rolling update, so that the remaining pods stay outdated. */
     void minReadySeconds(int seconds) {
         Kube.in("patch", "statefulset", name, "-p", "{\"spec\":{\"minReadySeconds\":" + seconds + "}}");
     }
 
-    /** The servers end together, and again at each start, until their template has the variable CURED. */
+    /**
+     * Makes the servers of these pods exit together. They exit again at each start, until their pod template has the
+     * variable CURED.
+     */
     void crash(String... pods) {
         Stream.of(pods)
                 .forEach(pod -> shell(pod, "touch /data/broken; (sleep 2; valkey-cli shutdown now) >/dev/null 2>&1 &"));

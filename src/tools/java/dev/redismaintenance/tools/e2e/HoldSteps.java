@@ -13,13 +13,19 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** What each {@link HoldCase} does. A step throws if the operator holds too much, too little, or names the wrong way out. */
+/**
+ * What each {@link HoldCase} does. A step throws if the operator holds a pod that could go, lets a pod go that must
+ * stay, or gives the wrong advice.
+ */
 record HoldSteps(HoldCluster cluster, MaintenanceHistory history) {
     private static final Duration TIMEOUT = Duration.ofMinutes(4);
     private static final String CURED = "{name: CURED, value: 'yes'}";
     private static final int SMALL = 10;
 
-    /** The update reaches the crashed primary late, so a healthy one has to leave while the cluster is down. */
+    /**
+     * The update that cures the crashed servers reaches the crashed primary late. So a healthy primary has to be
+     * replaced while the cluster is down.
+     */
     void cure() {
         cluster.create(0, SMALL);
         cluster.protect();
@@ -29,7 +35,9 @@ record HoldSteps(HoldCluster cluster, MaintenanceHistory history) {
         finishUpdate();
     }
 
-    /** The annotation comes last, so that the operator has never seen the old Secret. */
+    /**
+     * The cluster is protected only after the old Secret is deleted, so that the operator has never read that Secret.
+     */
     void renamedSecret() {
         List.of("login-1", "login-2").forEach(secret -> cluster.secret(secret, "same"));
         cluster.withPasswordFrom("login-1").create(0, SMALL);
@@ -98,7 +106,7 @@ record HoldSteps(HoldCluster cluster, MaintenanceHistory history) {
         requireSeen("HandingOver");
     }
 
-    /** A reloader restarts the pods as soon as the Secret has changed. */
+    /** Imitates a tool such as Reloader, which restarts the pods as soon as their Secret has changed. */
     void rotation() {
         cluster.secret("rotated", "old");
         cluster.withPasswordFrom("rotated").create(0, SMALL);
@@ -113,7 +121,10 @@ record HoldSteps(HoldCluster cluster, MaintenanceHistory history) {
         requireNever("AuthenticationFailed");
     }
 
-    /** A job joins two new nodes, and gives one of them slots of a shard whose roles are still to be restored. */
+    /**
+     * Imitates a job that joins two new nodes during an update. The job gives one new node some slots of a shard whose
+     * roles the operator has not restored yet.
+     */
     void scaleUp() {
         cluster.create(3, SMALL);
         cluster.protect();
@@ -139,7 +150,10 @@ record HoldSteps(HoldCluster cluster, MaintenanceHistory history) {
         requireNever("CannotRestore");
     }
 
-    /** Afterwards a person promotes the canary, and its old replica needs a copy that the newer version cannot write. */
+    /**
+     * Updates one pod, the canary, to a newer version. A person then promotes the canary. Its replica still has the old
+     * version, and cannot load the full copy that the canary writes.
+     */
     void canary() {
         String canary = cluster.pod(5);
         cluster.with("IMAGE", "valkey/valkey:8.1").create(3, SMALL);
@@ -169,7 +183,7 @@ record HoldSteps(HoldCluster cluster, MaintenanceHistory history) {
         awaitNoMaintenance();
     }
 
-    /** The copy to the spare takes longer than an attempt. */
+    /** The drain gives up on each attempt before the spare has its full copy. */
     void shortAttempts() {
         cluster.with("OPTIONS", "--repl-diskless-sync-delay 25").apply(cluster.name, 4);
         List<Pod> pods = cluster.awaitPods(4);

@@ -6,8 +6,8 @@ import java.nio.file.Files;
 import java.util.List;
 
 /**
- * Runs the quickstart on kind, with the release that is already in {@code target/dist}. The outputs are not compared with the page,
- * because kind prints its own progress and has other names for the workers.
+ * Runs the quickstart on kind, with the release that is already in {@code target/dist}. The outputs are not compared
+ * with the page, because kind prints its own progress and has other names for the workers.
  */
 public final class KindQuickstart {
     /** The page's {@code make dist} would replace the image under test. */

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/** Names what the operator has left in Kubernetes, when all its maintenances should have ended. */
+/** Lists what the operator has left behind in Kubernetes after all its maintenances should have ended. */
 final class Leftovers {
     private static final String PREFIX = "redis-maintenance.dev/";
 
@@ -35,7 +35,10 @@ final class Leftovers {
         return objects.stream().flatMap(Leftovers::of).toList();
     }
 
-    /** Pods, Nodes and the webhook's configuration must be clean. Any other object must not exist. */
+    /**
+     * Pods, Nodes and the webhook's configuration may exist, but without marks of the operator. Any other object is a
+     * leftover itself.
+     */
     static Stream<String> of(HasMetadata object) {
         String name = object.getKind() + " " + object.getMetadata().getName();
         if (object instanceof ValidatingWebhookConfiguration held) {
@@ -50,8 +53,8 @@ final class Leftovers {
                             object.getMetadata().getAnnotations())
                     .filter(Objects::nonNull)
                     .flatMap(entries -> entries.keySet().stream())
-                    // that label is a warning about where the scheduler has put the pods, and stays for as long as it
-                    // is true
+                    // The label for a placement at risk is no leftover. It warns about where the scheduler has put the
+                    // pods, and stays for as long as the risk exists.
                     .filter(key -> key.startsWith(PREFIX) && !key.equals(AtRiskLabel.NAME))
                     .map(key -> name + " has " + key);
         }

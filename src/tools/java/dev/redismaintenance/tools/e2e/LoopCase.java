@@ -6,7 +6,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** What {@code E2E_LOOP_CASES} selects: the volumes of the sample cluster, and the pause between a drain and its uncordon. */
+/**
+ * What {@code E2E_LOOP_CASES} selects: the volumes of the sample cluster, and the pause between a drain and its
+ * uncordon.
+ */
 enum LoopCase {
     MOVABLE_0(Optional.empty(), 0),
     MOVABLE_15(Optional.empty(), 15),

@@ -8,7 +8,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Drains and uncordons the workers one after another under traffic, as a script for patching does. It waits for nothing in between. */
+/**
+ * Drains and uncordons the workers one after another under traffic, as a script for patching does. It does not wait for
+ * the cluster between two drains.
+ */
 final class LoopScenario {
     private static final int DRAINS = 5;
     private static final int MEGABYTES = 1;
@@ -83,7 +86,10 @@ final class LoopScenario {
         return took;
     }
 
-    /** A pod without a volume has another node ID each time, so pods are compared by name. */
+    /**
+     * Returns the worker and the role of each pod, in the order of the pods' names. Node IDs cannot be compared,
+     * because a pod without a volume gets a new ID at each start.
+     */
     private List<Object> places() {
         cluster.servers().settled();
         return cluster.servers().pods().stream()

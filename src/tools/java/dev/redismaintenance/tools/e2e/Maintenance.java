@@ -68,7 +68,10 @@ record Maintenance(KubernetesClient client, String name, String node) {
                 () -> resource().isEmpty() ? Optional.empty() : Optional.of(statusYaml()));
     }
 
-    /** Deletes the maintenances that a failed scenario left behind. Nothing is restored, because the servers are deleted next. */
+    /**
+     * Deletes the maintenances that a failed scenario left behind. Nothing is restored, because the servers are deleted
+     * next.
+     */
     static void endAll(KubernetesClient client) {
         if (client.apiextensions()
                         .v1()

@@ -24,7 +24,7 @@ final class MaintenanceHistory implements AutoCloseable, ResourceEventHandler<No
                 .inform(this);
     }
 
-    /** Returns the entries of a cluster's pods. */
+    /** Returns the entries of the maintenances for the pods of this cluster. */
     Stream<Entry> of(String cluster) {
         return entries.stream().filter(entry -> entry.pod().startsWith(cluster + "-"));
     }

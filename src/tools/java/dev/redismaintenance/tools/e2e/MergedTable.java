@@ -52,7 +52,9 @@ final class MergedTable {
                                 .toList());
     }
 
-    /** A table without the columns for the runs and the commit shows single runs of the commit that is named above it. */
+    /**
+     * A table without the columns for the runs and the commit shows single runs of the commit that is named above it.
+     */
     private static List<Map<String, String>> rows(String table, String origin) {
         return TableRows.in(table).stream()
                 .map(row -> {

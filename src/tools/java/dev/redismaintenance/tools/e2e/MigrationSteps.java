@@ -7,7 +7,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** The {@link RestraintCase}s in which a shard has one copy left. Its pod must stay, and its slots move only if waiting cannot help. */
+/**
+ * The {@link RestraintCase}s in which a shard has only one copy left. The pod with that copy must stay, and the
+ * operator may move its slots only if waiting cannot help.
+ */
 final class MigrationSteps {
     /** This is longer than the two minutes for which a primary waits for a broken replica. */
     private static final Duration LONG_WAIT = Duration.ofSeconds(140);
@@ -66,7 +69,7 @@ final class MigrationSteps {
         cluster.requireNoMigration();
     }
 
-    /** The replica's server ends at each start, so waiting for it would never end. */
+    /** The replica's server exits at each start, so a wait for the replica would never end. */
     void deadReplica() {
         cluster.create();
         run.protect();
@@ -94,7 +97,10 @@ final class MigrationSteps {
         run.finish();
     }
 
-    /** The replica could return, but not before the worker goes down. */
+    /**
+     * A primary's worker gets a spot notice while the replica waits for a drained worker. The replica cannot return in
+     * time, so the slots have to move.
+     */
     void spotNoticeInDrain() {
         cluster.withLocalVolumes().create();
         run.protect();
@@ -107,7 +113,10 @@ final class MigrationSteps {
         run.finish();
     }
 
-    /** The pods have no slots left, so their deletions pass at once, as at the end of the worker. */
+    /**
+     * Gives the worker a spot notice, and waits until its pods have no slots. Then it deletes the pods, as the end of
+     * the spot instance would.
+     */
     private void loseAfterNotice(String worker) {
         List<String> pods = cluster.servers().on(worker).stream()
                 .map(pod -> pod.getMetadata().getName())

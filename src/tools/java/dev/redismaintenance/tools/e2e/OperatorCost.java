@@ -12,9 +12,9 @@ import org.awaitility.Awaitility;
 /**
  * What the operator has used since it started, or between two readings.
  *
- * @param cpu of all its pods
- * @param lists of NodeMaintenances, by any client
- * @param writes of NodeMaintenances, without dry runs
+ * @param cpu the CPU time of all operator pods
+ * @param lists the list requests for NodeMaintenances, by any client
+ * @param writes the write requests for NodeMaintenances, without dry runs
  */
 record OperatorCost(Duration cpu, long lists, long writes, long failedCalls) {
     private static final Set<String> WRITES = Set.of("POST", "PUT", "PATCH", "APPLY", "DELETE");
@@ -49,7 +49,10 @@ record OperatorCost(Duration cpu, long lists, long writes, long failedCalls) {
                 .sum();
     }
 
-    /** The kubelet takes a sample about every ten seconds. */
+    /**
+     * Waits for a sample of the pod's CPU time that is newer than the given time. The kubelet takes a sample about
+     * every ten seconds.
+     */
     private static Duration cpuAfter(Instant time, Pod pod) {
         String path = "/api/v1/nodes/" + pod.getSpec().getNodeName() + "/proxy/metrics/cadvisor";
         return Awaitility.await("a new sample of the CPU time")

@@ -31,7 +31,10 @@ record OperatorPods(KubernetesClient client, List<String> workers) {
         Installation.awaitReady();
     }
 
-    /** Gives the pods different workers, as after an installation, whatever an earlier case has done to them. */
+    /**
+     * Puts the two operator pods on different workers, as after an installation, wherever an earlier case has left
+     * them.
+     */
     void spread() {
         scale(2);
         Installation.awaitReady();

@@ -6,8 +6,8 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import java.time.Duration;
 
 /**
- * Measures what the webhook costs another application. The same pods are deleted in turns in the servers' namespace and in the operator's
- * namespace, which the webhook exempts.
+ * Measures how much the webhook slows down the deletions of another application. Equal pods are deleted alternately in
+ * the servers' namespace and in the operator's namespace, which the webhook exempts.
  */
 record OtherPodDeletions(KubernetesClient client) {
     private static final int PODS = 500;
@@ -20,7 +20,7 @@ record OtherPodDeletions(KubernetesClient client) {
         for (int number = 0; number < PODS; number++) {
             Pod inside = running(Kube.NAMESPACE, number);
             Pod outside = running(Installation.NAMESPACE, number);
-            // the second deletion of a pair finds the API server less busy
+            // The order alternates, because the second deletion of a pair finds the API server less busy.
             if (number % 2 == 0) {
                 covered = covered.plus(delete(inside));
                 exempt = exempt.plus(delete(outside));
@@ -38,7 +38,10 @@ record OtherPodDeletions(KubernetesClient client) {
                 "the time that the webhook adds to " + PODS + " deletions, without a call", covered.minus(exempt));
     }
 
-    /** No kubelet runs the pod. Its status only makes the webhook's conditions read as far as for a real pod. */
+    /**
+     * Creates a pod that no kubelet runs. The pod gets the status of a running pod, so that the API server evaluates as
+     * many of the webhook's match conditions as for a real pod.
+     */
     private Pod running(String namespace, int number) {
         Pod pod = client.resource(UnrelatedPod.pending(namespace, number)).create();
         pod.getStatus().setPhase("Running");

@@ -9,11 +9,17 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Selects the lines of an output that a page shows, and compares them. The order of lines, names, times and sizes make no difference. */
+/**
+ * Selects the lines of a command's output that a page shows, and compares them with the page. The comparison ignores
+ * the order of the lines, and the names, times and sizes in them.
+ */
 sealed interface OutputRule {
     String OMISSION = "...";
 
-    /** Zero is no count of acknowledged writes here, because a client that writes nothing proves nothing. */
+    /**
+     * The parts of a line that may differ between runs. A count of zero acknowledged writes does not match, because a
+     * client that has written nothing proves nothing.
+     */
     Pattern VARYING = Pattern.compile(String.join(
             "|",
             "(\\d{4}-\\d\\d-\\d\\dT)?\\d\\d:\\d\\d:\\d\\d(\\.\\d+)?Z?",
@@ -30,7 +36,7 @@ sealed interface OutputRule {
         return printed;
     }
 
-    /** Returns why the shown lines are not true of this output. */
+    /** Returns how the lines on the page differ from this output, or empty if they match. */
     default Optional<String> difference(List<String> shown, List<String> printed) {
         return Optional.of("the page shows another output")
                 .filter(why -> !stable(shown)

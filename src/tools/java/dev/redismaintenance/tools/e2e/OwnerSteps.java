@@ -15,9 +15,14 @@ import java.util.List;
 import java.util.Optional;
 import redis.clients.jedis.Jedis;
 
-/** The {@link RestraintCase}s in which the operator has to leave alone what the cluster's owner has set up or changed. */
+/**
+ * The {@link RestraintCase}s in which the operator has to leave alone what the cluster's owner has set up or changed.
+ */
 final class OwnerSteps {
-    /** The nodes refuse a forgotten ID for a minute ({@code CLUSTER_BLACKLIST_TTL}), so it could return only after that. */
+    /**
+     * The nodes refuse a forgotten node ID for a minute ({@code CLUSTER_BLACKLIST_TTL}). The test waits for longer,
+     * because a removed node could wrongly rejoin only after that minute.
+     */
     private static final Duration FORGOTTEN = Duration.ofSeconds(80);
 
     private final RestraintRun run;
@@ -28,7 +33,7 @@ final class OwnerSteps {
         this.cluster = run.cluster();
     }
 
-    /** The low weight gives the new node fewer slots, which only saves time. */
+    /** The rebalance gives the new node a low weight. Fewer slots move then, which only makes the test faster. */
     void rebalance() {
         String added = cluster.name + "-6";
         cluster.create();
@@ -50,7 +55,7 @@ final class OwnerSteps {
                 added,
                 "valkey-cli --cluster rebalance " + address + " --cluster-use-empty-primaries --cluster-weight "
                         + cluster.id(added) + "=0.1");
-        // The rebalance also ends with 0 after an error, and this check fails if a slot is left open.
+        // The rebalance exits with status 0 even after an error. The check below fails if a slot is left open.
         cluster.awaitHealthy();
         cluster.shell(added, "valkey-cli --cluster check " + address);
         List<String> slots = cluster.slots(added);

@@ -68,7 +68,7 @@ public final class Pages {
         }
     }
 
-    /** A table is empty if its story has not run. Only the rows of the measured cases are replaced, even if a check has failed. */
+    /** A table is empty if its story has not run. The measured rows are replaced even if a check has failed. */
     static void writeDrains(String where, String loops, String costs) throws IOException {
         for (Map.Entry<String, String> table : Map.of("loop", loops, "cost", costs).entrySet()) {
             if (!table.getValue().isEmpty()) {

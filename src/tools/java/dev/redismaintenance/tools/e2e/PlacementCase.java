@@ -2,7 +2,7 @@ package dev.redismaintenance.tools.e2e;
 
 import java.time.Duration;
 
-/** The runs of the story {@code placement}. */
+/** The cases that {@code E2E_PLACEMENT_CASES} selects. */
 enum PlacementCase {
     NODE_POOL("four clusters; a node pool is replaced", ScaleLayout.FOUR_CLUSTERS, 120),
     FAILED_PRIMARY("a primary fails and returns", ScaleLayout.SAMPLE, 120),
@@ -27,7 +27,7 @@ enum PlacementCase {
         return layout;
     }
 
-    /** Returns the time in which all clusters have to be resilient, from the last event. */
+    /** Returns the time after the case's last event by which all clusters have to be resilient. */
     Duration limit() {
         return Duration.ofSeconds(seconds);
     }

@@ -9,11 +9,14 @@ import java.util.stream.Stream;
 /**
  * The result of one {@link PlacementCase}.
  *
- * @param took from the last event until the servers and the verdicts of all clusters were resilient
+ * @param took the time from the last event until both the servers and the verdicts showed all clusters as resilient
  * @param steps the messages of the events of the repair
  */
 record PlacementResult(PlacementCase of, Duration took, List<String> steps, Told client) {
-    /** A failover that the servers give up, or an election, pauses the writes for five seconds or more. */
+    /**
+     * An election, or a failover that the servers abandon, pauses the writes for five seconds or more. This limit
+     * detects both.
+     */
     private static final Duration LONGEST_PAUSE = Duration.ofSeconds(1);
 
     List<String> violations() {

@@ -81,7 +81,7 @@ record PlacementScenario(KubernetesClient client, Options options, PlacementCase
         Told told = traffic.stop();
         traffic.delete();
         told.errors().forEach(error -> Cli.say("#   %s", error));
-        // a drain has given the pods other addresses
+        // The pods are read again, because a drain gives them new addresses.
         ServerPlacement after = new ServerPlacement(servers.clusters().getFirst());
         Polling.require(after.keys() >= keys, "loaded keys are missing");
         Cli.say("# the longest fork of a server took %s", Table.text(after.longestFork()));
@@ -108,7 +108,10 @@ record PlacementScenario(KubernetesClient client, Options options, PlacementCase
         return new TrafficPod.Client(all.cache(), seeds, all.secured(), all.elsewhere());
     }
 
-    /** The traffic begins after the election, so that its pauses and losses are those of the repair alone. */
+    /**
+     * Freezes a primary until its replica is elected. The traffic begins only afterwards, so that the client measures
+     * the pauses and losses of the repair alone.
+     */
     private Pod freezePrimary(ScaleServers servers, ServerPlacement cluster) {
         awaitResilient(servers);
         Pod primary = cluster.primaries().getFirst();
@@ -161,7 +164,10 @@ record PlacementScenario(KubernetesClient client, Options options, PlacementCase
         return DirectCluster.ask(pod, Jedis::clusterMyId).equals(id);
     }
 
-    /** Waits until the first replica of a further swap is on its way. */
+    /**
+     * Waits until the operator has sent the first replica of a swap to its new shard. A swap that begins with the move
+     * {@code earlier} does not count.
+     */
     private RepairRecord.Change awaitSwap(Optional<RepairRecord.Move> earlier) {
         AtomicReference<Optional<RepairRecord.Change>> found = new AtomicReference<>();
         Polling.untilNothing("a swap", PATIENCE, () -> {

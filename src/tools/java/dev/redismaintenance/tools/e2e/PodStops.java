@@ -9,7 +9,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Finds the pods that have stopped while they were held: running, not released, and not evicted by the operator itself. */
+/**
+ * Finds the pods that have stopped while they were held. A pod counts as held if it was running, had no release, and
+ * was not evicted by the operator itself.
+ */
 final class PodStops implements ResourceEventHandler<Pod> {
     private static final String EVICTED = "redis-maintenance.dev/evicted";
 
@@ -29,7 +32,10 @@ final class PodStops implements ResourceEventHandler<Pod> {
         expected.add(pod.getMetadata().getUid());
     }
 
-    /** Pods and maintenances have separate watches, so the notes are compared only now. */
+    /**
+     * Returns the held pods that have stopped. The operator's own evictions are filtered out only now, because pods and
+     * maintenances have separate watches, whose events arrive in any order.
+     */
     List<String> whileHeld() {
         return unreleasedByUid.entrySet().stream()
                 .filter(stop -> evictionNotes.stream().noneMatch(notes -> notes.contains("/" + stop.getKey() + "/")))

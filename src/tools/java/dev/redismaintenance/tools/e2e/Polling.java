@@ -7,7 +7,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
-/** Waits with pauses, for questions that cost processor time, such as a run of kubectl or a call to each server. */
+/**
+ * Waits for a condition, and pauses between the checks. This suits checks that cost processor time, such as a run of
+ * kubectl or a call to each server.
+ */
 final class Polling {
     private static final Duration PAUSE = Duration.ofMillis(500);
 

@@ -43,7 +43,7 @@ final class ProtectionScenario {
         this.full = new HoldCluster(client, "full");
     }
 
-    /** Returns the table of all clusters, as kubectl has printed it when most was wrong. */
+    /** Returns the table of all clusters, as kubectl printed it at the moment with the most failures. */
     String run() {
         createClusters();
         withoutWebhook();
@@ -103,7 +103,10 @@ final class ProtectionScenario {
         await(whole, LATER, GOOD);
     }
 
-    /** The API server keeps using an open connection, so the operator's pods are replaced too. */
+    /**
+     * Takes the endpoints away from the webhook's Service. The operator's pods are replaced too, because the API server
+     * would keep using its open connection.
+     */
     private void unreachable() {
         selectForService("nobody");
         OperatorPods.stop();
@@ -193,7 +196,10 @@ final class ProtectionScenario {
                 "a false alarm for a replica");
     }
 
-    /** The controller's pause is above a minute by then, and nothing but the operator shortens it. */
+    /**
+     * Deletes the webhook's configuration while an update is held. By then, the StatefulSet controller waits for over a
+     * minute between its attempts, so the update continues in time only if the operator wakes the controller.
+     */
     private void removedWebhook() {
         Kube.in(
                 "annotate",

@@ -4,10 +4,16 @@ import java.util.EnumSet;
 import java.util.Locale;
 import java.util.function.Consumer;
 
-/** The situations that {@code E2E_RELEASE_CASES} selects, in which a pod must not stop. {@code docs/reference/tools.md} has each. */
+/**
+ * The situations that {@code E2E_RELEASE_CASES} selects, in which a pod must not stop. {@code docs/reference/tools.md}
+ * has each.
+ */
 @SuppressWarnings("ImmutableEnumChecker") // The steps have no state.
 enum ReleaseCase {
-    /** This case is the first, because it installs an earlier version, and leaves the present one for the others. */
+    /**
+     * This case runs first, because it installs an earlier version. Its upgrade then leaves the present version
+     * installed for the other cases.
+     */
     UPGRADE(run -> new StaleReleaseSteps(run).upgrade()),
     /** This case needs version 0.2.0 as the earlier one. */
     UPGRADE_TWO_SNAPSHOTS(run -> new StaleReleaseSteps(run).upgradeWithTwoSnapshots()),
@@ -29,7 +35,7 @@ enum ReleaseCase {
         this.steps = steps;
     }
 
-    /** The bursts take as long as all other cases together. */
+    /** The case with the bursts does not run by default, because it takes as long as all other cases together. */
     static ReleaseCase[] byDefault() {
         return EnumSet.complementOf(EnumSet.of(BURSTS, UPGRADE_TWO_SNAPSHOTS)).toArray(ReleaseCase[]::new);
     }
@@ -38,12 +44,15 @@ enum ReleaseCase {
         steps.accept(run);
     }
 
-    /** Other cases cordon a worker, take the namespace's Lease, or disturb the operator. */
+    /**
+     * Whether the case can run beside other cases. The remaining cases cordon a worker, take the namespace's Lease, or
+     * disturb the operator.
+     */
     boolean touchesOnlyItsCluster() {
         return this == FAILED_SAVE || this == TERMINATING_PRIMARY || this == WRONG_PORT;
     }
 
-    /** Returns the name in {@code E2E_RELEASE_CASES}, which is also that of its cluster. */
+    /** Returns the name in {@code E2E_RELEASE_CASES}, which is also the name of the case's cluster. */
     String text() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }

@@ -16,8 +16,8 @@ import java.util.stream.Stream;
 import redis.clients.jedis.Jedis;
 
 /**
- * The cluster of one {@link ReleaseCase}, from {@code releases.yaml}. All its keys are in one shard, whose primary is the pod that an
- * update stops first. The servers are asked at their pods' addresses.
+ * The cluster of one {@link ReleaseCase}, from {@code releases.yaml}. All its keys are in one shard, whose primary is
+ * the pod that an update stops first. The servers are asked at their pods' addresses.
  */
 final class ReleaseCluster {
     static final int PODS = 6;
@@ -71,7 +71,7 @@ final class ReleaseCluster {
         Kube.typed("--namespace", Kube.NAMESPACE, "annotate", "statefulset", name, annotation);
     }
 
-    /** Returns the shards as they were formed. The first has the keys. */
+    /** Returns the shards as they were formed. The first shard has all keys. */
     List<Shard> shards() {
         return shards;
     }
@@ -111,7 +111,7 @@ final class ReleaseCluster {
         return ask(pod, server -> server.info("replication")).contains("role:master");
     }
 
-    /** Makes the pod a primary as a person would, and returns as soon as it is one. */
+    /** Starts a failover to the pod, as a person would, and returns as soon as the pod is a primary. */
     void promote(String pod) {
         Cli.say("$ valkey-cli -h %s cluster failover", pod);
         ask(pod, Jedis::clusterFailover);

@@ -25,7 +25,10 @@ record ReleaseRun(
         evictions().requireHeld(cluster.pod(pod), time, because);
     }
 
-    /** Shows that the hold ends after the repair, and that nothing is lost. */
+    /**
+     * Evicts the pod after the case has repaired the fault, to show that the hold has ended. Then checks that nothing
+     * is lost.
+     */
     void evictAndFinish(String pod) {
         evictions().untilGone(List.of(cluster.pod(pod)), TIMEOUT);
         finish();

@@ -11,9 +11,15 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.stream.Collectors;
 
-/** Runs the {@link ReleaseCase}s under two operator pods with the webhook, side by side where they cannot disturb each other. */
+/**
+ * Runs the {@link ReleaseCase}s under two operator pods with the webhook, side by side where they cannot disturb each
+ * other.
+ */
 record ReleaseScenario(KubernetesClient client, Options options, Installation installation) {
-    /** Some cases cancel a drain, and wait until it has expired. */
+    /**
+     * The values of the chart. They shorten the lifetime of an eviction request, because some cases cancel a drain and
+     * wait until its request has expired.
+     */
     static final String VALUES = """
             automatic: { enabled: true, webhook: { enabled: true, requestSeconds: 45 } }
             nodeName: { allowed: true }

@@ -40,7 +40,7 @@ enum RestraintCase {
         steps.accept(run);
     }
 
-    /** Returns the name in {@code E2E_RESTRAINT_CASES}, which is also that of its cluster. */
+    /** Returns the name in {@code E2E_RESTRAINT_CASES}, which is also the name of the case's cluster. */
     String text() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }

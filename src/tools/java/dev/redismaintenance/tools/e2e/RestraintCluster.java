@@ -21,8 +21,8 @@ import redis.clients.jedis.Jedis;
 import redis.clients.jedis.util.JedisClusterCRC16;
 
 /**
- * The cluster of one {@link RestraintCase}, from {@code restraint.yaml}. By default, its volumes can move between the workers, and keep
- * the node IDs but no keys. All objects of the case have the label {@code case}.
+ * The cluster of one {@link RestraintCase}, from {@code restraint.yaml}. By default, its volumes can move between the
+ * workers, and keep the node IDs but no keys. All objects of the case have the label {@code case}.
  */
 final class RestraintCluster {
     private static final int KEYS = 300;
@@ -73,7 +73,10 @@ final class RestraintCluster {
         return withClaims("storageClassName: local, ");
     }
 
-    /** Each worker has its own files at the path of such a volume. The time in the path keeps the files of earlier runs away. */
+    /**
+     * A {@code hostPath} volume has different files on each worker. The path contains the current time, so that a run
+     * does not find the files of an earlier run.
+     */
     RestraintCluster withHostPathVolumes(int pods) {
         long run = Instant.now().getEpochSecond();
         IntStream.range(0, pods)
@@ -98,7 +101,7 @@ final class RestraintCluster {
                         + "accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}");
     }
 
-    /** Clients need the password, but replicas do not get it. */
+    /** Sets {@code requirepass} without {@code masterauth}, so the replicas cannot log in to their primaries. */
     RestraintCluster withRequirepass(String value) {
         password = Optional.of(value);
         Kube.apply(
@@ -125,7 +128,9 @@ final class RestraintCluster {
         Kube.apply(Manifest.of("restraint", with("NAME", name).with("PODS", String.valueOf(pods)).values));
     }
 
-    /** Creates three shards. Each worker has the primary of one, and the replica of the one before. */
+    /**
+     * Creates three shards. Each worker has the primary of one shard, and the replica of the previous worker's shard.
+     */
     void create() {
         createUnchecked();
         awaitHealthy();
@@ -137,7 +142,7 @@ final class RestraintCluster {
                         : Optional.of("some are missing")));
     }
 
-    /** Does not wait for the replicas. */
+    /** Creates three shards like {@link #create}, but does not wait until the replicas are in sync. */
     void createUnchecked() {
         apply(6);
         awaitPods();
@@ -175,7 +180,7 @@ final class RestraintCluster {
                 }));
     }
 
-    /** The budget also selects the other pods of the case. */
+    /** Creates a budget that selects all pods of the case, including the pods that are no servers. */
     void budget(int maxUnavailable) {
         Kube.apply("""
                 apiVersion: policy/v1
@@ -185,7 +190,7 @@ final class RestraintCluster {
                 """.formatted(name, maxUnavailable));
     }
 
-    /** Returns a shard as it was formed. The primary of the first is the pod that an update stops first. */
+    /** Returns a shard as it was formed. The primary of the first shard is the pod that an update stops first. */
     Shard shard(int index) {
         return shards.get(index);
     }
@@ -253,7 +258,7 @@ final class RestraintCluster {
         servers().awaitContainers();
     }
 
-    /** Waits until all servers but these agree, and all their replicas are in sync. */
+    /** Waits until the servers agree, and their replicas are in sync. The pods in {@code outside} are left out. */
     void awaitHealthy(String... outside) {
         awaitPods();
         Polling.untilNothing(
@@ -276,7 +281,10 @@ final class RestraintCluster {
         require(keys == KEYS, "the primaries have " + keys + " of " + KEYS + " keys");
     }
 
-    /** The statistics also show slots that have moved away and back, unless their servers have restarted since. */
+    /**
+     * Fails if slots have moved. The servers' command statistics also reveal slots that have moved away and back,
+     * unless the servers have restarted since.
+     */
     void requireNoMigration() {
         requireNeverSent("cluster|setslot", "cluster|migrateslots");
         Set<List<String>> now = slotRanges();
@@ -295,7 +303,7 @@ final class RestraintCluster {
         }
     }
 
-    /** Fails unless these very pods still run. */
+    /** Fails unless these pods still run. A successor with the same name does not count. */
     void requireRunning(List<Pod> expected, String otherwise) {
         Set<String> uids = pods().stream()
                 .filter(PodStops::running)

@@ -21,7 +21,10 @@ import java.util.stream.Stream;
  */
 record RestraintRun(KubernetesClient client, MaintenanceHistory history, RestraintCluster cluster) {
     static final Duration TIMEOUT = Duration.ofMinutes(3);
-    /** This is long enough for a busy machine, and shorter than each of the operator's waits for a server. */
+    /**
+     * The time in which the operator must act if it has no reason to wait. This time is long enough for a busy machine,
+     * and shorter than each of the operator's waits for a server.
+     */
     static final Duration AT_ONCE = Duration.ofSeconds(60);
 
     static final String SNAPSHOT = "redis-maintenance.dev/snapshot";
@@ -144,7 +147,10 @@ record RestraintRun(KubernetesClient client, MaintenanceHistory history, Restrai
                 .map(names -> names + " remain");
     }
 
-    /** Fails unless all maintenances end, and the cluster without these pods is healthy and has all its keys. */
+    /**
+     * Fails unless all maintenances end, and the cluster is healthy and has all its keys. The pods in {@code outside}
+     * are no longer members of the cluster.
+     */
     void finish(String... outside) {
         awaitNoMaintenance();
         cluster.awaitHealthy(outside);

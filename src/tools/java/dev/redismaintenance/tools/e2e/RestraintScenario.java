@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Runs the {@link RestraintCase}s under two operator pods with the webhook. They run in turn, because most of them cordon a worker. */
+/**
+ * Runs the {@link RestraintCase}s under two operator pods with the webhook. They run in turn, because most of them
+ * cordon a worker.
+ */
 record RestraintScenario(KubernetesClient client, Installation installation) {
     private static final String VALUES = """
             automatic: { enabled: true, webhook: { enabled: true } }

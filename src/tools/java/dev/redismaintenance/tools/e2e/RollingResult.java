@@ -28,7 +28,7 @@ record RollingResult(
                 && after.backFrom(before) < after.machines().size();
     }
 
-    /** A plain drain is only measured, so it always passes. */
+    /** A drain without the operator is only measured, so it always passes. */
     boolean good() {
         return trial.way() == Way.PLAIN_DRAIN
                 || (turns.stream()

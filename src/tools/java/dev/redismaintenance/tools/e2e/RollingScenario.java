@@ -10,7 +10,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Services every worker in turn under client traffic: with a NodeMaintenance for each, or with {@code kubectl drain} alone. */
+/**
+ * Services every worker in turn under client traffic: with a NodeMaintenance for each, or with {@code kubectl drain}
+ * alone.
+ */
 final class RollingScenario {
     private final KubernetesClient client;
     private final Options options;
@@ -74,8 +77,8 @@ final class RollingScenario {
     }
 
     /**
-     * Lets the operator create and delete the NodeMaintenance. The first drain begins during an operator outage, except when all workers
-     * are cordoned: the operator could not be scheduled again then.
+     * Lets the operator create and delete the NodeMaintenance. The first drain begins while no operator pod runs. That
+     * outage is left out when all workers are cordoned, because the operator's pods could not be scheduled again.
      */
     private WorkerResult drainAutomatically(String machine) {
         boolean outage = machine.equals(machines.get(0)) && trial.layout() != PodLayout.APART;

@@ -29,7 +29,10 @@ final class SampleCluster {
     static final String STATEFUL_SET = "statefulset/cache";
     static final String LAST_POD = "cache-5";
     private static final String HOOK = "prestop";
-    /** A restarted primary calls itself a primary until it hears of its successor, and its cluster state is not ok before that. */
+    /**
+     * The tuned readiness probe. It also checks the cluster's state, because a restarted primary calls itself a primary
+     * until it hears of its successor. Until then, its cluster state is not ok.
+     */
     private static final String READY_WHEN_IN_SYNC = """
             valkey-cli cluster info | grep -q -e cluster_state:ok -e cluster_slots_assigned:0
             valkey-cli info replication | grep -q -e role:master -e master_link_status:up
@@ -118,7 +121,10 @@ final class SampleCluster {
         client.v1().events().inNamespace(Kube.NAMESPACE).delete();
     }
 
-    /** Returns the arguments of kubectl that give the pod a CPU request which it has not had. */
+    /**
+     * Returns the arguments of kubectl that resize the pod. Each restart gets a new CPU request, so that the patch
+     * always changes the pod.
+     */
     String[] resize(String pod) {
         String patch =
                 "{\"spec\":{\"containers\":[{\"name\":\"server\",\"resources\":{\"requests\":{\"cpu\":\"%dm\"}}}]}}";
@@ -144,7 +150,7 @@ final class SampleCluster {
                 .orElseThrow();
     }
 
-    /** The StatefulSet goes first, so that no request for one of its pods starts another maintenance. */
+    /** Deletes the StatefulSet before its pods, so that the deletion of a pod starts no new maintenance. */
     void delete() {
         Kube.in("delete", "statefulsets,services,poddisruptionbudgets,jobs", "--all");
         Kube.in("delete", "pods", "--all", "--ignore-not-found", "--grace-period=1");
@@ -188,7 +194,10 @@ final class SampleCluster {
                 .sum();
     }
 
-    /** Leaves each server 4 MB for the client's writes, which is too little for the slots of another. */
+    /**
+     * Leaves each server 4 MB of free memory. That is enough for the client's writes, but too little for the slots of
+     * another server.
+     */
     void limitMemory() {
         names(servers.pods())
                 .forEach(pod -> cli(
@@ -260,8 +269,8 @@ final class SampleCluster {
             server.getArgs().addAll(List.of("--repl-diskless-sync-delay", "15"));
         }
         if (protection.sigterm()) {
-            // Valkey would otherwise hold back writes until it has saved an RDB file, which the append-only file makes
-            // needless.
+            // Without nosave, Valkey holds back writes until it has saved an RDB file. The append-only file makes that
+            // RDB file needless.
             server.getArgs().addAll(List.of("--shutdown-on-sigterm", "nosave", "failover"));
         }
         if (protection.tuned()) {

@@ -40,7 +40,7 @@ enum ScaleCase {
         }
     }
 
-    /** Returns the trials of the operator that this case judges. */
+    /** Returns the trials of the operator that this case is about. The other trials of the case are only references. */
     List<ScaleTrial> judged() {
         return switch (this) {
             case SAMPLE -> List.of(ScaleTrial.SAMPLE_DRAIN);

@@ -3,7 +3,10 @@ package dev.redismaintenance.tools.e2e;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** The clusters of a {@link ScaleTrial}. Each shard has a primary and one replica, and each worker has the same share of both. */
+/**
+ * The clusters of a {@link ScaleTrial}. Each shard has a primary and one replica, and each worker has the same share of
+ * both.
+ */
 enum ScaleLayout {
     SAMPLE(1, 6, 3),
     FOUR_CLUSTERS(4, 6, 3),

@@ -8,7 +8,9 @@ import java.util.concurrent.CompletableFuture;
 
 /** Runs one {@link ScaleTrial} under traffic, on servers that are ready for it. */
 record ScaleMeasurement(Options options, ScaleServers servers, ScaleTrial trial, Duration drainTimeout) {
-    /** One write and one read every 40 ms. Each shard has the same rate in all layouts, so that pauses are comparable. */
+    /**
+     * One write and one read every 40 ms. Each shard has the same rate in all layouts, so that pauses are comparable.
+     */
     private static final int OPERATIONS_PER_SHARD = 50;
 
     private static final Duration RESTART_TIMEOUT_PER_POD = Duration.ofSeconds(30);
@@ -24,7 +26,8 @@ record ScaleMeasurement(Options options, ScaleServers servers, ScaleTrial trial,
             Duration took = timed(trial.restarts() ? this::restart : this::drain);
             Cli.say("# took %s", Table.text(took));
             if (!trial.restarts()) {
-                // The return begins in the same state in all layouts: the evicted pods are in sync elsewhere.
+                // Waits until the evicted pods are in sync on other workers, so that the return begins in the same
+                // state in all layouts.
                 servers.settled();
             }
             Duration back = timed(() -> {

@@ -94,7 +94,7 @@ final class ScaleScenario {
         return new Formed(layout, servers, servers.create(options.storageClass()));
     }
 
-    /** An error here must not cost the results. */
+    /** An error during this clean-up is only printed, because the results would be lost if it were thrown. */
     private void tryToDeleteServers(WorkerPool pool) {
         try {
             deleteServers(pool);

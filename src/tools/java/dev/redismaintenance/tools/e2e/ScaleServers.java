@@ -44,7 +44,7 @@ final class ScaleServers {
     }
 
     /**
-     * @param later further workers on which the pods may run, once these exist
+     * @param later workers that are added later, and on which the pods may run too
      * @param shardsOf chooses the shards from the pods of each worker
      */
     State create(
@@ -79,7 +79,7 @@ final class ScaleServers {
                                 pod -> pod.getSpec().getNodeName())));
     }
 
-    /** Leaves the servers to the operator alone, or to the hook alone. */
+    /** Switches on the protection of the trial, which is either the operator or the hook. */
     void protect(ScaleTrial trial) {
         boolean hook = trial.protection().hook();
         Kube.in("annotate", "--overwrite", "statefulsets", "--all", "redis-maintenance.dev/automatic=" + !hook);

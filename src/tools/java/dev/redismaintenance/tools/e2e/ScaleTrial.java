@@ -20,7 +20,7 @@ enum ScaleTrial {
     LARGE_RESTART("30 pods, restart", ScaleLayout.LARGE, Protection.WEBHOOK),
     LARGE_HOOK("30 pods, drain", ScaleLayout.LARGE, Protection.HOOK, 0),
     ONE_WORKER("one of six workers", ScaleLayout.SIX_WORKERS, Protection.WEBHOOK, 0),
-    // Only neighbours have a common shard, because each replica runs on the worker after its primary's.
+    // Only neighbouring workers have a common shard, because each replica runs on the worker after its primary's.
     TWO_WORKERS("two workers without a common shard", ScaleLayout.SIX_WORKERS, Protection.WEBHOOK, 0, 3),
     COMMON_SHARD("two workers with a common shard", ScaleLayout.SIX_WORKERS, Protection.WEBHOOK, 0, 1),
     TWO_WORKERS_HOOK("two workers without a common shard", ScaleLayout.SIX_WORKERS, Protection.HOOK, 0, 3);
@@ -30,7 +30,9 @@ enum ScaleTrial {
     private final Protection protection;
     private final List<Integer> drained;
 
-    /** @param drained the indexes of the workers that are drained at once; none for a rolling restart of all clusters */
+    /**
+     * @param drained the indexes of the workers that are drained at once; none for a rolling restart of all clusters
+     */
     ScaleTrial(String text, ScaleLayout layout, Protection protection, Integer... drained) {
         this.text = text;
         this.layout = layout;

@@ -18,7 +18,10 @@ import redis.clients.jedis.Pipeline;
 import redis.clients.jedis.exceptions.JedisException;
 import redis.clients.jedis.exceptions.JedisMovedDataException;
 
-/** Asks the servers of one cluster what it survives. Nothing here comes from the operator. */
+/**
+ * Loads data into one cluster, and finds out whether the cluster survives the loss of a worker. The class asks only the
+ * servers, so its answers are independent of the operator.
+ */
 record ServerPlacement(DirectCluster cluster) {
     static final int LARGE_SHARD_MEGABYTES = 1000;
 
@@ -73,7 +76,10 @@ record ServerPlacement(DirectCluster cluster) {
                 .toList();
     }
 
-    /** Returns the longest of the servers' last forks. A primary answers nothing while it forks for a full copy. */
+    /**
+     * Each server reports the duration of its last fork, and this method returns the longest duration. A primary
+     * answers nothing while it forks for a full copy.
+     */
     Duration longestFork() {
         return cluster.pods().stream()
                 .map(pod -> InfoText.parse(DirectCluster.ask(pod, server -> server.info("stats")))

@@ -36,7 +36,10 @@ record ServerPods(KubernetesClient client, String name, int count, String progra
                 .toList();
     }
 
-    /** Waits until all pods exist and their containers are ready. Ignores the Ready condition, which the readiness gate can hold back. */
+    /**
+     * Waits until all pods exist and their containers are ready. Ignores the Ready condition, which the readiness gate
+     * can hold back.
+     */
     void awaitContainers() {
         Waiting.untilNothing(count + " pods of " + name, START_TIMEOUT, () -> {
             List<Pod> pods = pods();

@@ -12,7 +12,7 @@ record Shard(String primary, String replica) {
     /**
      * Makes half of each worker's pods primaries, and takes their replicas from the next worker.
      *
-     * @param pods the pods of each worker, the same even number everywhere
+     * @param pods the pods of each worker; all workers have the same even number of pods
      */
     static List<Shard> ring(List<List<String>> pods) {
         int half = pods.get(0).size() / 2;
@@ -33,7 +33,10 @@ record Shard(String primary, String replica) {
         return pods.stream().flatMap(there -> ring(List.of(there)).stream()).toList();
     }
 
-    /** Returns a ring whose first primary is the last of these pods, which an update stops first. */
+    /**
+     * Returns the shards as {@link #ring} does. The first shard's primary is the last of these pods, which an update
+     * stops first.
+     */
     static List<Shard> ringFromLast(List<Pod> pods) {
         String last = pods.get(pods.size() - 1).getMetadata().getName();
         return ring(pods.stream()

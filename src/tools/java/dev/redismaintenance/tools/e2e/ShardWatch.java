@@ -6,7 +6,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Notices each shard whose two pods are gone at the same time. A pod is gone from its deletion until its successor is ready. */
+/**
+ * Notices each shard whose two pods are gone at the same time. A pod is gone from its deletion until its successor is
+ * ready.
+ */
 final class ShardWatch implements ResourceEventHandler<Pod> {
     private final List<Shard> shards;
     private final Set<String> absent = new HashSet<>();

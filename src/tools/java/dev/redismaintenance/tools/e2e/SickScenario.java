@@ -12,8 +12,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
 /**
- * Drains a worker on which servers are down, under client traffic. The client starts after the fault, so that it counts only what the drain
- * costs.
+ * Drains a worker on which servers are down, under client traffic. The client starts after the fault, so that it counts
+ * only what the drain costs.
  */
 final class SickScenario {
     private static final String OUT_OF_SERVICE = "node.kubernetes.io/out-of-service";
@@ -55,7 +55,10 @@ final class SickScenario {
         }
     }
 
-    /** The second drain meets the pod at an address that the cluster has never learned. The replica is still down at the end. */
+    /**
+     * Drains the crashing replica twice. At the second drain, its pod has an address that the cluster has never
+     * learned. The replica is still down at the end.
+     */
     private SickResult withCrashingReplica() {
         String replica = cache.servers().on(machine).stream()
                 .map(SickScenario::name)
@@ -122,7 +125,10 @@ final class SickScenario {
         return new SickResult(trial, course.drained(), course.text(), before.equals(primaries()), traffic.stop());
     }
 
-    /** Only a kubelet confirms that a pod has stopped. Without one, the drain waits until Kubernetes is told that the Node is off. */
+    /**
+     * Only a kubelet confirms that a pod has stopped. On a worker without a kubelet, the drain waits until Kubernetes
+     * is told that the Node is off.
+     */
     private Course drainWithoutKubelet() {
         CompletableFuture<Drain> drain = CompletableFuture.supplyAsync(() -> Drain.of(machine, Drain.LONG));
         Waiting.untilNothing(
@@ -147,7 +153,10 @@ final class SickScenario {
                 (waited ? "evicts all pods, and waits for the taint `out-of-service`; then " : "") + text(result));
     }
 
-    /** Kubernetes also deletes the pods of an unreachable Node by itself, after five minutes. That is no eviction by the drain. */
+    /**
+     * Whether the drain has evicted the pod. Kubernetes also deletes the pods of an unreachable Node by itself after
+     * five minutes, and such a deletion does not count.
+     */
     private static boolean evicted(Pod pod) {
         return pod.getMetadata().getDeletionTimestamp() != null
                 && pod.getStatus().getConditions().stream()

@@ -10,8 +10,8 @@ import java.util.Random;
  * One event of {@code make soak}. The seed alone determines it, whatever the cluster does.
  *
  * @param target the index of a worker, or else the ordinal of a server's pod
- * @param other the ordinal of the pod that is evicted too, if the target has no other in its shard at that moment
- * @param operatorPod 0 or 1
+ * @param other the ordinal of the second pod to evict, if the target is alone in its shard at that moment
+ * @param operatorPod the index of the operator pod that is killed or frozen: 0 or 1
  * @param time how long a drain runs until it is cancelled, or an operator pod stays frozen
  */
 record SoakEvent(Kind kind, int target, int other, int operatorPod, Duration time) {
@@ -35,9 +35,13 @@ record SoakEvent(Kind kind, int target, int other, int operatorPod, Duration tim
         }
     }
 
-    /** At most one worker is cordoned, because the cluster cannot do without two of three, and a second drain would rightly never end. */
+    /**
+     * The sequence cordons at most one worker at a time. The cluster cannot do without two of its three workers, so the
+     * operator would rightly hold a second drain forever.
+     */
     static List<SoakEvent> sequence(long seed, int count) {
-        // The first numbers of Random are alike for small seeds, such as 1, 2 and 3.
+        // The seed is scrambled first, because the first numbers of Random are alike for small seeds such as 1, 2 and
+        // 3.
         Random random = new Random(new Random(seed).nextLong());
         List<SoakEvent> events = new ArrayList<>();
         Optional<Integer> cordoned = Optional.empty();

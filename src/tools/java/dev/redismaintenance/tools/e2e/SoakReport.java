@@ -7,7 +7,7 @@ import java.util.stream.Collectors;
 /**
  * The result of {@code make soak}.
  *
- * @param events the events that have run, and the wait for rest after them
+ * @param events the events that have run, followed by the wait until the operator has finished
  * @param failures empty if the run has passed
  */
 record SoakReport(long seed, List<Timed> events, FailedCalls failedCalls, Told client, List<String> failures) {

@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Runs the {@link SoakEvent}s of a seed one after another, under traffic and without persistence, and checks what remains. */
+/**
+ * Runs the {@link SoakEvent}s of a seed one after another, under traffic and without persistence, and checks what
+ * remains.
+ */
 final class SoakScenario {
     private static final int MEGABYTES = 1;
 
@@ -74,14 +77,15 @@ final class SoakScenario {
                 options.seed(), List.copyOf(timed), FailedCalls.now().since(before), told, List.copyOf(failures));
     }
 
-    /** The events stop at one that does not end, because the later ones would only wait for it. */
+    /** Stops at the first event that does not end, because the later events would only wait for that event. */
     private void runEvents(SoakSteps steps) {
         List<SoakEvent> events = SoakEvent.sequence(options.seed(), options.events());
         for (int i = 0; i < events.size() && failures.isEmpty(); i++) {
             SoakEvent event = events.get(i);
             time((i + 1) + ": " + event.text(workers), () -> steps.run(event));
         }
-        // Only the cordon of the last drain is lifted, so that any other counts as left behind.
+        // The test lifts only the cordon of the last drain, so that any other cordon counts as left behind by the
+        // operator.
         events.stream()
                 .filter(event -> event.kind().cordons() || event.kind() == SoakEvent.Kind.UNCORDON)
                 .reduce((earlier, later) -> later)

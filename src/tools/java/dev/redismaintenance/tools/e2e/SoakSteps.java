@@ -13,10 +13,16 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import redis.clients.jedis.exceptions.JedisConnectionException;
 
-/** Carries out the {@link SoakEvent}s on the sample cluster. A step returns when its command would, and does not wait for the operator. */
+/**
+ * Carries out the {@link SoakEvent}s on the sample cluster. A step returns when a user's command would return, and does
+ * not wait for the operator to finish.
+ */
 record SoakSteps(
         SampleCluster cluster, Evictions evictions, OperatorFaults faults, PodStops stops, List<String> workers) {
-    /** A slow event is no failure, but one that never ends is. This is longer than the six minutes that a cancelled drain can last. */
+    /**
+     * An event fails only if it never ends. This timeout is longer than the six minutes for which the maintenance of a
+     * cancelled drain can last.
+     */
     static final Duration TIMEOUT = Duration.ofMinutes(10);
 
     void run(SoakEvent event) {
@@ -36,7 +42,11 @@ record SoakSteps(
         }
     }
 
-    /** Nothing holds such a stop, so it waits here until each shard has two copies. Earlier maintenances may still be under way. */
+    /**
+     * Waits until each shard has two copies, and returns the name of the pod to stop. The operator never refuses a
+     * deletion or a resize, so the test must not stop a last copy that way. Earlier maintenances may still be under
+     * way.
+     */
     private String besideCopy(int ordinal) {
         servers().awaitContainers();
         servers().settled();
@@ -80,11 +90,14 @@ record SoakSteps(
                 "--timeout=" + TIMEOUT.toSeconds() + "s");
     }
 
-    /** Both pods of a shard are evicted, because the second is held until the first is back. One alone is released within seconds. */
+    /**
+     * Causes the fault while a pod is held. The test evicts both pods of a shard, because the operator holds the second
+     * pod until the first is back. A single pod would be released within seconds.
+     */
     private void duringHold(SoakEvent event, Consumer<List<Pod>> fault) {
         Installation.awaitReady();
         List<Pod> held = List.of();
-        // Pods that an earlier event has released go at once, and then their successors are asked.
+        // A pod that an earlier event has released is evicted at once. The next attempt then tries its successor.
         for (int attempt = 0; attempt < 3 && held.isEmpty(); attempt++) {
             Pod first = running(event.target());
             List<Pod> pods = List.of(first, sameShard(first).orElseGet(() -> running(event.other())));
@@ -95,8 +108,8 @@ record SoakSteps(
         require(!held.isEmpty(), "no eviction was refused");
         Polling.pause(HeldWebhook.DELAY);
         fault.accept(held);
-        // the eviction of a pod that has been replaced fails, and still uses up its budget for two minutes
-        // (disruptedPods)
+        // Pods that have been replaced are skipped. Their eviction would fail, and would still use up the budget for
+        // two minutes (status.disruptedPods).
         Set<String> running = servers().pods().stream()
                 .filter(PodStops::running)
                 .map(pod -> pod.getMetadata().getUid())
@@ -108,7 +121,10 @@ record SoakSteps(
                 TIMEOUT);
     }
 
-    /** Returns nothing if the pod's server is still starting, or has no link yet. */
+    /**
+     * Returns the other pod of the shard. The result is empty if the pod's server is still starting, or has no
+     * replication link yet.
+     */
     private Optional<Pod> sameShard(Pod pod) {
         try {
             List<String> words = List.of(

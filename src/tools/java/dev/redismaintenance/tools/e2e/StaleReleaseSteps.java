@@ -9,7 +9,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** The {@link ReleaseCase}s in which a pod has the operator's label after the reason for it has ended. */
+/**
+ * The {@link ReleaseCase}s in which a pod still has the label {@code drainable} although it is no longer safe to stop.
+ */
 record StaleReleaseSteps(ReleaseRun run) {
 
     void failback() {
@@ -24,7 +26,10 @@ record StaleReleaseSteps(ReleaseRun run) {
         run.finish();
     }
 
-    /** The earlier version releases a primary in each of two clusters. One drain continues, and the other primary gets its role back. */
+    /**
+     * The earlier version releases a primary in each of two clusters. One drain continues, and the other primary gets
+     * its role back.
+     */
     void upgrade() {
         ReleaseCluster drained = run.cluster();
         ReleaseCluster cancelled = new ReleaseCluster(run.client(), "cancelled");
@@ -103,7 +108,10 @@ record StaleReleaseSteps(ReleaseRun run) {
                 .orElseThrow();
     }
 
-    /** One eviction from a cordoned worker is a drain that is cancelled before its second attempt. */
+    /**
+     * Cordons the worker and sends a single eviction. To the operator, this is a drain that was cancelled before its
+     * second attempt.
+     */
     private void cancelDrainAfterHandover(ReleaseCluster cluster) {
         require(run.evictions().askAndShow(cluster.pod(cluster.primary())).stays(), "the primary was evicted at once");
         awaitRelease(cluster, cluster.primary());
@@ -116,7 +124,10 @@ record StaleReleaseSteps(ReleaseRun run) {
                 () -> PodStops.released(cluster.pod(primary)) ? Optional.empty() : Optional.of("no label"));
     }
 
-    /** The eviction follows the failover at once, before any periodic check can have noticed it. */
+    /**
+     * Evicts the primary right after the failover, before any periodic check of the operator can have noticed the new
+     * role.
+     */
     private void failBackAndEvict(ReleaseCluster cluster, String primary) {
         Evictions evictions = run.evictions();
         Pod pod = cluster.pod(primary);

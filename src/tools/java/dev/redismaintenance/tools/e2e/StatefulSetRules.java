@@ -8,14 +8,15 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Which pods the StatefulSet controller deletes for a rolling update, after {@code stateful_set_control.go}. The simulation acts by these
- * rules, and {@link ControllerCheck} compares them with the real controller. They share no code with the operator.
+ * Decides which pods the StatefulSet controller deletes for a rolling update, following
+ * {@code stateful_set_control.go}. The simulation acts by these rules, and {@link ControllerCheck} compares them with
+ * the real controller. The rules share no code with the operator.
  *
  * @param maxUnavailable present if the feature gate MaxUnavailableStatefulSet is on
  */
 public record StatefulSetRules(
         int first, int replicas, int partition, boolean parallel, Optional<Integer> maxUnavailable) {
-    /** The state of a pod. One that is missing or terminating is not available. */
+    /** The state of a pod. A pod that is missing or terminating is not available. */
     public record PodState(boolean outdated, boolean available) {}
 
     public List<Integer> ordinals() {

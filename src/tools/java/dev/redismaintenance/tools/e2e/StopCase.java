@@ -4,7 +4,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.function.Function;
 
-/** The planned stops that {@code E2E_STOP_CASES} selects. {@code docs/reference/tools.md} describes each. */
+/** The planned stops that {@code E2E_STOP_CASES} selects. {@code docs/benchmarks/stops.md} describes each. */
 @SuppressWarnings("ImmutableEnumChecker") // The steps have no state.
 enum StopCase {
     DELETION(StopSteps::deletePrimary),
@@ -33,7 +33,7 @@ enum StopCase {
         return steps.apply(on);
     }
 
-    /** Whether the cluster is of no use afterwards. Its client is not judged then. */
+    /** Whether the case destroys the cluster. The test does not check what the client has noticed in such a case. */
     boolean endsCluster() {
         return Set.of(LAST_COPY, ALL_PODS, NAMESPACE).contains(this);
     }

@@ -21,10 +21,10 @@ record StopResult(StopCase stop, List<Run> runs) {
     record Run(StopSteps.Outcome outcome, Optional<Effect> effect) {}
 
     /**
-     * What the client has noticed, and what is left.
+     * What the client has noticed during a run, and the state of the cluster afterwards.
      *
      * @param lostKeys how many of the keys that were loaded before the traffic are missing
-     * @param moved a pod has not returned to its worker, so other roles may be safer
+     * @param moved whether a pod has ended on another worker, in which case the operator may choose other roles
      */
     record Effect(Told client, long lostKeys, boolean restored, boolean moved) {
         long lost() {

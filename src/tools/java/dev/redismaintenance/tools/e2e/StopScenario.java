@@ -9,7 +9,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 
-/** Runs {@link StopCase}s under traffic and without persistence. They share a cluster until a case ends it or fails. */
+/**
+ * Runs {@link StopCase}s under traffic and without persistence. The cases share a cluster until a case destroys the
+ * cluster or fails.
+ */
 final class StopScenario {
     private static final int MEGABYTES = 1;
 
@@ -68,7 +71,7 @@ final class StopScenario {
             told.errors().forEach(error -> Cli.say("#   %s", error));
             traffic.delete();
             long lostKeys = LiveTraffic.keys(MEGABYTES) - cluster.loadedKeys();
-            // the scheduler may have put both copies of a shard on one worker
+            // A cluster whose pods have moved is not reused, because both copies of a shard may now be on one worker.
             boolean moved = !places().equals(places);
             usable = restored && !moved;
             return new StopResult.Run(outcome, Optional.of(new StopResult.Effect(told, lostKeys, restored, moved)));

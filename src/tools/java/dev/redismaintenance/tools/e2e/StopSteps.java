@@ -39,7 +39,7 @@ record StopSteps(
             {topologyKey: kubernetes.io/hostname, labelSelector: {matchLabels: {statefulset.kubernetes.io/pod-name: %s}}}]}}}}
             """;
 
-    /** @param what what the time is of */
+    /** @param what a description of what was timed, for the table */
     record Outcome(String what, Duration took) {}
 
     Outcome deletePrimary() {
@@ -56,7 +56,7 @@ record StopSteps(
         return outcome;
     }
 
-    /** The drain makes the last pod a primary. */
+    /** First drains the primary of the last pod's shard, so that the pod which the scale-down removes is a primary. */
     Outcome scaleDownAfterDrain() {
         String worker =
                 pod(cluster.primaryOf(SampleCluster.LAST_POD)).get().getSpec().getNodeName();
@@ -118,7 +118,7 @@ record StopSteps(
 
         @Override
         public void onDelete(Pod pod, boolean finalStateUnknown) {
-            // The release comes before.
+            // The pod is released before it is deleted, so onUpdate has already seen the release.
         }
     }
 
@@ -146,13 +146,13 @@ record StopSteps(
             }));
         } finally {
             kubectl("delete", "pod/preemptor", "priorityclass/redis-maintenance-e2e", "--ignore-not-found");
-            // the successor stays pending for minutes after the end of another pod's anti-affinity (measured with
-            // Kubernetes 1.34)
+            // The victim's successor is deleted too. It would otherwise stay pending for minutes after the preemptor
+            // and its anti-affinity are gone (measured with Kubernetes 1.34).
             kubectl("delete", "pod", victim, "--ignore-not-found");
         }
     }
 
-    /** The worker also has a pod of the operator. */
+    /** Taints a worker that also runs an operator pod, so that the taint evicts that pod together with the servers. */
     Outcome taintWorker() {
         String worker = operator.pods().get(0).getSpec().getNodeName();
         int pods = cluster.servers().on(worker).size();
@@ -166,7 +166,7 @@ record StopSteps(
         }
     }
 
-    /** The pod is a replica, because no primary can be saved while the operator is frozen. */
+    /** Deletes a replica, because a primary can get no handover while the operator is frozen. */
     Outcome deleteWhileFrozen() {
         String replica = cluster.replicaOf(primary());
         OperatorFaults faults = new OperatorFaults(operator, power);
@@ -185,7 +185,7 @@ record StopSteps(
         return new OtherPodDeletions(client).measure();
     }
 
-    /** Two pods cannot keep three shards. */
+    /** Scales down to two pods, which cannot keep three shards. The operator has to hold the last copy of a shard. */
     Outcome scaleShardAway() {
         long keys = cluster.loadedKeys();
         kubectl("scale", SampleCluster.STATEFUL_SET, "--replicas=2");

@@ -10,8 +10,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A Markdown page whose commands a test runs. Each {@code sh} block has commands, and the {@code text} block after it has their output.
- * A comment {@code <!-- e2e: RULE -->} on the line before the commands names an {@link OutputRule}.
+ * A Markdown page whose commands a test runs. Each {@code sh} block has commands, and the {@code text} block after it
+ * has their output. A comment {@code <!-- e2e: RULE -->} on the line before the commands names an {@link OutputRule}.
  */
 record TutorialPage(Path file, String text) {
     private static final Pattern BLOCK =
@@ -32,7 +32,10 @@ record TutorialPage(Path file, String text) {
                         .orElse(match.group())));
     }
 
-    /** Returns the blocks with those of another page before the last one, which cleans up. */
+    /**
+     * Returns the blocks of this page, with the blocks of the next page inserted before the last block, which cleans
+     * up.
+     */
     List<CommandBlock> blocksContinuedBy(TutorialPage next) {
         List<CommandBlock> blocks = new ArrayList<>(blocks());
         blocks.addAll(blocks.size() - 1, next.blocks());

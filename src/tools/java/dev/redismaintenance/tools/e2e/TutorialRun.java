@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  * What the commands of a page have printed in one shell.
  *
  * @param printed the output of each block that has started, in order
- * @param stopped why the last of these blocks has not succeeded
+ * @param stopped why the last started block has failed; empty if all blocks have succeeded
  */
 record TutorialRun(Map<CommandBlock, List<String>> printed, Optional<String> stopped) {
     private static final Pattern HARMED_WRITES = Pattern.compile("\\b(failed|lost) [1-9]");
@@ -55,7 +55,7 @@ record TutorialRun(Map<CommandBlock, List<String>> printed, Optional<String> sto
         return new TutorialRun(printed, stopped);
     }
 
-    /** Returns what went wrong, whatever the page shows. */
+    /** Returns the failures of the run itself, which do not depend on the output that the page shows. */
     List<String> failures() {
         List<String> failures = new ArrayList<>();
         Optional<CommandBlock> last = printed.keySet().stream().reduce((earlier, later) -> later);
@@ -74,14 +74,19 @@ record TutorialRun(Map<CommandBlock, List<String>> printed, Optional<String> sto
         return failures;
     }
 
-    /** Returns the blocks whose shown output is not true, each with the reason. */
+    /**
+     * Returns the blocks for which the page shows another output than the commands have printed, each with the reason.
+     */
     List<String> differences() {
         return printed.keySet().stream()
                 .flatMap(block -> difference(block, block.shown()))
                 .toList();
     }
 
-    /** Returns the blocks whose output would be untrue even if it were written anew, because an excerpt names a text that is gone. */
+    /**
+     * Returns the blocks that writing the page again cannot correct, because their excerpt names a text that the
+     * commands no longer print.
+     */
     List<String> differencesAfterWriting() {
         return printed.keySet().stream()
                 .flatMap(block -> difference(block, block.rule().select(printed.get(block))))

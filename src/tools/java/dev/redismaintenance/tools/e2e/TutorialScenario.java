@@ -9,7 +9,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Runs the commands of the quickstart, and on request those of the page about spare nodes, as a reader would. */
+/**
+ * Runs the commands of the quickstart as a reader would. On request, it also runs the commands of the page about spare
+ * nodes.
+ */
 final class TutorialScenario {
     static final Path QUICKSTART = Path.of("docs", "quickstart.md");
     static final Path SPARE_NODE = Path.of("docs", "spare-node.md");
@@ -18,7 +21,10 @@ final class TutorialScenario {
 
     private TutorialScenario() {}
 
-    /** Returns why these stories must not run. The pages use the names of a real installation, and delete it at the end. */
+    /**
+     * Returns why these stories must not run here. The pages use the names of a real installation and delete it at the
+     * end, so they run only alone and in a temporary cluster.
+     */
     static Optional<String> refusal(List<ScenarioKind> stories, boolean disposable) {
         if (!disposable) {
             return Optional.of(
@@ -30,7 +36,7 @@ final class TutorialScenario {
                 .filter(why -> !stories.stream().allMatch(ScenarioKind::tutorial));
     }
 
-    /** Returns whether the commands have succeeded and the pages are true. */
+    /** Returns whether the commands have succeeded, and the pages show their output. */
     static boolean run(Options options) throws IOException, InterruptedException {
         Optional<String> refusal = refusal(options.stories(), options.disposable());
         if (refusal.isPresent()) {

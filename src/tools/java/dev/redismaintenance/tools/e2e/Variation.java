@@ -8,7 +8,9 @@ enum Variation {
     LITTLE_DATA,
     /** Each shard has 1 GB instead of its share of {@code E2E_MB}, and the servers have the memory for it. */
     LARGE_SHARDS,
-    /** A full copy waits for 15 seconds ({@code repl-diskless-sync-delay}), so a pod is ready long before it is in sync. */
+    /**
+     * A full copy waits for 15 seconds ({@code repl-diskless-sync-delay}), so a pod is ready long before it is in sync.
+     */
     SLOW_COPY,
     /** Three primaries, one on each worker. */
     NO_REPLICAS,

@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/** Provides as many workers as a layout needs. Additional ones run only for that long, because idle workers cost processor time. */
+/**
+ * Provides as many workers as a layout needs. Additional workers run only until the pool is closed, because idle
+ * workers cost processor time.
+ */
 final class WorkerPool implements AutoCloseable {
     private final KubernetesClient client;
     private final Optional<String> power;
@@ -29,7 +32,7 @@ final class WorkerPool implements AutoCloseable {
                 .toList();
     }
 
-    /** Deletes a worker as the replacement of a node pool does. It returns when the pool is closed. */
+    /** Deletes a worker as the replacement of a node pool does. The worker is started again when the pool is closed. */
     void remove(String worker) {
         removed.add(worker);
         Cli.shown(power.orElseThrow(), "stop", worker);

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
  * What one workload of a client program has experienced.
  *
  * @param longestGap the longest time without a success
- * @param recovered it had a success just before the end
+ * @param recovered whether the workload had a success just before the end
  */
 record WorkloadResult(long errors, Duration longestGap, boolean recovered) {
     private static final long RECENT_MILLIS = 3000;

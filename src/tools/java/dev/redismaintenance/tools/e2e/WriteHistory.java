@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** The client's count of acknowledged writes over time. The client prints it in its pod, and the test reads it from the log. */
+/**
+ * The client's count of acknowledged writes over time. The client prints it in its pod, and the test reads it from the
+ * log.
+ */
 record WriteHistory(List<Sample> samples) {
     static final Duration INTERVAL = Duration.ofMillis(250);
     private static final String PREFIX = "sample ";
@@ -30,7 +33,10 @@ record WriteHistory(List<Sample> samples) {
                 .collect(Collectors.joining());
     }
 
-    /** Each rate uses the real length of its interval, because a busy client samples late. Seconds count from the origin. */
+    /**
+     * Each rate uses the real length of its interval, because a busy client samples late. Seconds count from the
+     * origin.
+     */
     List<Rate> rates(Instant origin) {
         return IntStream.range(1, samples.size())
                 .mapToObj(i -> rate(origin, samples.get(i - 1), samples.get(i)))

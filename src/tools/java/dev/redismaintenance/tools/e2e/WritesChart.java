@@ -19,7 +19,9 @@ import org.knowm.xchart.style.Styler;
 import org.knowm.xchart.style.XYStyler;
 import org.knowm.xchart.style.markers.SeriesMarkers;
 
-/** Draws the acknowledged writes over time of one {@link Comparison} as SVG. */
+/**
+ * Draws the acknowledged writes over time of one {@link Comparison} as SVG. Each line is the run with the median pause.
+ */
 final class WritesChart {
     /** The picture begins this long before the drain. */
     static final int SECONDS_BEFORE = 3;
