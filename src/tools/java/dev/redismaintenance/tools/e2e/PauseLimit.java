@@ -5,7 +5,7 @@ import java.util.Optional;
 
 /** The pause of writes from which a benchmark counts the operator as having become worse. */
 final class PauseLimit {
-    /** About twice the longest pause that a drain or an update with the operator has shown, which is 295 ms. */
+    /** About twice the longest pause of the operator on the page about drains, which was 295 ms. */
     static final Duration LIMIT = Duration.ofMillis(600);
 
     private PauseLimit() {}
