@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Tests the operator in a real Kubernetes cluster: that of KUBECONFIG, or else a temporary one (hack/cluster).
+# Tests the operator in the Kubernetes cluster of KUBECONFIG, or else in a temporary cluster (hack/cluster).
 # docs/reference/tools.md has the settings. For a temporary cluster the image is built, unless E2E_IMAGE_TAR names an existing file.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
@@ -11,7 +11,7 @@ if [ -n "${KUBECONFIG:-}" ]; then
   CLASSPATH=target/test-classes:target/classes:$(cat target/e2e.classpath) exec "${e2e[@]}"
 fi
 
-# Checks first, because building the image takes minutes.
+# The machine is checked first, because building the image takes minutes.
 hack/cluster/cluster.sh check
 export E2E_OPERATOR_IMAGE=${E2E_OPERATOR_IMAGE:-localhost/redis-maintenance-operator:e2e}
 export E2E_SERVER_IMAGES=${E2E_SERVER_IMAGES:-valkey/valkey:8.1 valkey/valkey:9.1}
@@ -32,7 +32,8 @@ if [[ $E2E_STORIES == *webhook* && ${E2E_CASES:-upgrade} == *upgrade* ]]; then s
 if [[ $E2E_STORIES == *holds* ]]; then servers+=(valkey/valkey:8.1); fi
 if [[ $E2E_STORIES == *restraint* && ${E2E_RESTRAINT_CASES:-no-masterauth} == *no-masterauth* ]]; then servers+=(redis:7.0); fi
 CLUSTER_IMAGES="${E2E_IMAGE_TAR:+$(realpath "$E2E_IMAGE_TAR")} $(hack/cluster/images.sh "${servers[@]}" | sort -u | tr '\n' ' ')"
-if [[ ($E2E_STORIES == *releases* && ${E2E_RELEASE_CASES:-upgrade} == *upgrade*) || ($E2E_STORIES == *cost* && ${E2E_COST_CASES:-earlier} == *earlier*) ]]; then
+if [[ ($E2E_STORIES == *releases* && ${E2E_RELEASE_CASES:-upgrade} == *upgrade*) ||
+  ($E2E_STORIES == *cost* && ${E2E_COST_CASES:-} == *earlier*) ]]; then
   export E2E_EARLIER_IMAGE=localhost/redis-maintenance-operator:earlier E2E_EARLIER_CHART=target/e2e-earlier/helm/redis-maintenance-operator
   hack/cluster/earlier-version.sh "${E2E_EARLIER_COMMIT:-76956e47}" "$E2E_EARLIER_IMAGE" target/e2e-earlier "${E2E_EARLIER_IMAGE_TAR:-}"
   CLUSTER_IMAGES+=" $PWD/target/e2e-earlier/earlier.tar"

@@ -8,10 +8,16 @@ import java.util.stream.Collectors;
 /**
  * The result of one {@link ClientCase}.
  *
- * @param staleClients the message of that condition when the maintenance became Ready
+ * @param staleClients the message of the condition StaleClients at the time when the maintenance became Ready
  */
 record ClientResult(ClientCase tried, List<Program> programs, Optional<String> staleClients) {
-    /** @param lost the number of acknowledged writes that the list lacks */
+    /**
+     * node-redis closes its connection to a former primary, and rejects a command that still waits on that connection
+     * ({@code docs/clients.md}). A maintenance has two handovers, so this can happen twice.
+     */
+    private static final int TOLERATED_ERRORS_OF_NODE_REDIS = 2;
+
+    /** @param lost the number of acknowledged writes that are missing from the program's list on the server */
     record Program(String library, boolean recommended, Map<String, WorkloadResult> workloads, long lost) {}
 
     List<String> violations() {
@@ -23,7 +29,8 @@ record ClientResult(ClientCase tried, List<Program> programs, Optional<String> s
 
     private static boolean isViolation(Program program) {
         WorkloadResult writes = program.workloads().get("write");
-        return program.lost() > 0 || (program.recommended() && (writes.errors() > 0 || !writes.recovered()));
+        int tolerated = program.library().startsWith("node-redis") ? TOLERATED_ERRORS_OF_NODE_REDIS : 0;
+        return program.lost() > 0 || (program.recommended() && (writes.errors() > tolerated || !writes.recovered()));
     }
 
     /** Returns one table for each workload, with a column for each case. */
@@ -45,7 +52,7 @@ record ClientResult(ClientCase tried, List<Program> programs, Optional<String> s
                                 .collect(Collectors.joining());
     }
 
-    /** The programs stand in pairs: the defaults, then the recommended settings. */
+    /** Each library has two consecutive programs: first with its defaults, then with the recommended settings. */
     private static String table(List<ClientResult> results, String workload, String title) {
         StringBuilder text = new StringBuilder("\n| " + title + " | settings |");
         results.forEach(

@@ -19,7 +19,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** The evictions, updates and deletions that {@code E2E_CASES} selects. {@code docs/reference/tools.md} describes each. */
+/**
+ * The evictions, updates and deletions that {@code E2E_CASES} selects. {@code docs/reference/tools.md} describes each.
+ */
 @SuppressWarnings("ImmutableEnumChecker") // The steps have no state, and the set is never changed.
 enum DisruptionCase {
     ONE_WORKER(DisruptionSteps::drainOne),
@@ -29,6 +31,7 @@ enum DisruptionCase {
     COPYING_REPLICA(DisruptionSteps::drainWhileReplicaCopies, NO_PERSISTENCE, SLOW_COPY),
     RESTART(DisruptionSteps::restart, NO_PERSISTENCE, LITTLE_DATA),
     SLOW_RESTART(DisruptionSteps::restart, NO_PERSISTENCE, SLOW_COPY),
+    LARGE_SHARDS(DisruptionSteps::restartLargeShards, NO_PERSISTENCE, Variation.LARGE_SHARDS),
     UPGRADE(DisruptionSteps::upgrade, VALKEY_8),
     BAD_UPDATE(DisruptionSteps::rollBackBadUpdate, LAST_POD_PRIMARY),
     EVICTION(DisruptionSteps::evictRepeatedly),
@@ -62,6 +65,16 @@ enum DisruptionCase {
         return variations;
     }
 
+    /** Whether the story {@code webhook} runs this case. Large shards need too much time and memory for a test. */
+    boolean tested() {
+        return this != LARGE_SHARDS;
+    }
+
+    /** Whether the benchmark measures this case with the protection. */
+    boolean compares(Protection protection) {
+        return this != LARGE_SHARDS || protection == Protection.TUNED_HOOK || protection == Protection.WEBHOOK;
+    }
+
     /** Whether the benchmark has this case. */
     boolean compared() {
         return benchmark().isPresent();
@@ -77,6 +90,8 @@ enum DisruptionCase {
             case COPYING_REPLICA -> Optional.of("a drain while the replica is still copying");
             case RESTART -> Optional.of("a rolling restart");
             case SLOW_RESTART -> Optional.of("a rolling restart with slow copies");
+            case LARGE_SHARDS -> Optional.of("a rolling restart with shards of 1 GB");
+            case DELETION -> Optional.of("a deletion of a primary");
             default -> Optional.empty();
         };
     }
@@ -87,7 +102,10 @@ enum DisruptionCase {
                 : Protection.WEBHOOK;
     }
 
-    /** Returns the values of the chart. Cases that wait for a request to expire shorten its life. */
+    /**
+     * Returns the values of the chart. The cases that wait for an eviction request to expire shorten the request's
+     * lifetime.
+     */
     String chartValues() {
         return "automatic: { enabled: true, webhook: { enabled: true%s } }\n"
                 .formatted(this == EXPIRY || this == NO_ROOM ? ", requestSeconds: 30" : "");
@@ -102,6 +120,7 @@ enum DisruptionCase {
                     COPYING_REPLICA,
                     RESTART,
                     SLOW_RESTART,
+                    LARGE_SHARDS,
                     UPGRADE,
                     BAD_UPDATE,
                     EVICTION,

@@ -11,7 +11,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** Runs one {@link DisruptionCase} under client traffic on a new cluster, with the operator and its webhook installed. */
+/**
+ * Runs one {@link DisruptionCase} under client traffic on a new cluster, with the operator and its webhook installed.
+ */
 final class DisruptionScenario {
     private final KubernetesClient client;
     private final Options options;
@@ -64,19 +66,21 @@ final class DisruptionScenario {
 
     private DisruptionResult measure(OperatorPods operator) {
         ServerPods servers = cluster.servers();
-        int megabytes = disruption.variations().contains(Variation.LITTLE_DATA) ? 1 : options.megabytes();
+        int megabytes = megabytesOfTheClient();
+        long keys = cluster.loadLargeShards() + LiveTraffic.keys(megabytes);
         Placement before = servers.settled();
         long epoch = cluster.epoch();
         TrafficPod traffic = TrafficPod.start(options, RollingCluster.client(servers, workers), megabytes);
         try (ClusterWatch watch = new ClusterWatch(client, servers)) {
             DisruptionSteps steps = new DisruptionSteps(cluster, watch, operator, installation);
-            // The picture shows the undisturbed rate first.
+            // The picture begins with a few seconds of undisturbed writes, so the case waits for these writes.
             traffic.awaitWrites((long) WritesChart.SECONDS_BEFORE * options.operations() / 2);
             Instant disrupted = Instant.now();
             disruption.run(steps);
             watch.awaitNoMaintenance();
             servers.awaitContainers();
             Placement after = servers.settled();
+            Duration untilRest = Duration.between(disrupted, Instant.now());
             Waiting.untilNothing(
                     "pods without a request or a release",
                     Duration.ofMinutes(1),
@@ -92,14 +96,23 @@ final class DisruptionScenario {
                     disruption,
                     protection,
                     steps.timed(),
+                    untilRest,
                     told,
-                    LiveTraffic.keys(megabytes) - cluster.loadedKeys(),
+                    keys - cluster.loadedKeys(),
                     watch.restarts(),
                     watch.maintenancesSeen(),
                     before.equals(after),
                     cluster.epoch() != epoch,
                     traffic.history().rates(disrupted));
         }
+    }
+
+    /** The client loads its keys one by one, which is too slow for large shards. */
+    private int megabytesOfTheClient() {
+        if (disruption.variations().contains(Variation.LARGE_SHARDS)) {
+            return 0;
+        }
+        return disruption.variations().contains(Variation.LITTLE_DATA) ? 1 : options.megabytes();
     }
 
     /** Prints the state before the cluster is deleted. */

@@ -8,11 +8,16 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
-/** What each {@link DisruptionCase} does to a cluster under traffic. A step throws if Kubernetes does not behave as the case requires. */
+/**
+ * What each {@link DisruptionCase} does to a cluster under traffic. A step throws if Kubernetes does not behave as the
+ * case requires.
+ */
 final class DisruptionSteps {
     private static final Duration RETRY = Duration.ofSeconds(5);
     private static final Duration PROBE = Duration.ofSeconds(3);
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    private static final Duration UPDATE_TIMEOUT = Duration.ofMinutes(7);
+    private static final Duration LARGE_UPDATE_TIMEOUT = Duration.ofMinutes(15);
     /** The time in which nothing may happen. It is four times the default of {@code automatic.cordonSeconds}. */
     private static final Duration QUIET = Duration.ofSeconds(20);
 
@@ -54,8 +59,8 @@ final class DisruptionSteps {
     void drainWhileReplicaCopies() {
         String replica = cluster.replicaOf(cluster.primaryOn(first));
         kubectl("delete", "pod", replica);
-        // A tuned replica is not ready before it is in sync, so the drain waits only for its start and for one more
-        // probe.
+        // With the tuned readiness probe, a replica is not ready before it is in sync. So the test waits only until the
+        // replica has started and has been probed once more.
         await("the start of " + replica, () -> cluster.isRunning(replica));
         Polling.pause(PROBE);
         require(!SampleCluster.inSync(replica), replica + " is in sync before the drain has begun");
@@ -64,6 +69,10 @@ final class DisruptionSteps {
 
     void restart() {
         rollOut("rollout", "restart", SampleCluster.STATEFUL_SET);
+    }
+
+    void restartLargeShards() {
+        rollOut(LARGE_UPDATE_TIMEOUT, "rollout", "restart", SampleCluster.STATEFUL_SET);
     }
 
     void upgrade() {
@@ -136,7 +145,10 @@ final class DisruptionSteps {
         workers.subList(0, 2).forEach(worker -> Kube.typed("uncordon", worker));
     }
 
-    /** The order is neither that of the cordons nor that of the names, and no drain waits for the cluster to recover. */
+    /**
+     * Drains the workers in an order that differs from the order of their cordons and of their names. No drain waits
+     * for the cluster to recover from the previous drain.
+     */
     void cordonAllAndDrain() {
         workers.forEach(worker -> Kube.typed("cordon", worker));
         List.of(2, 0, 1).forEach(index -> drain(workers.get(index)));
@@ -159,7 +171,10 @@ final class DisruptionSteps {
     }
 
     void deletePrimary() {
-        kubectl("delete", "pod", cluster.primaryOn(first), "--timeout=60s");
+        String pod = cluster.primaryOn(first);
+        long began = System.nanoTime();
+        kubectl("delete", "pod", pod, "--timeout=60s");
+        timed.add(new DisruptionResult.Timed(since(began), Optional.empty()));
     }
 
     void scaleDownAndUp() {
@@ -185,9 +200,13 @@ final class DisruptionSteps {
     }
 
     private void rollOut(String... change) {
+        rollOut(UPDATE_TIMEOUT, change);
+    }
+
+    private void rollOut(Duration timeout, String... change) {
         long began = System.nanoTime();
         kubectl(change);
-        kubectl("rollout", "status", SampleCluster.STATEFUL_SET, "--timeout=420s");
+        kubectl("rollout", "status", SampleCluster.STATEFUL_SET, "--timeout=" + timeout.toSeconds() + "s");
         timed.add(new DisruptionResult.Timed(since(began), Optional.empty()));
     }
 

@@ -8,6 +8,7 @@ import io.fabric8.kubernetes.api.model.IntOrString;
 import io.fabric8.kubernetes.api.model.LifecycleBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.VolumeBuilder;
 import io.fabric8.kubernetes.api.model.VolumeMountBuilder;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
@@ -28,7 +29,10 @@ final class SampleCluster {
     static final String STATEFUL_SET = "statefulset/cache";
     static final String LAST_POD = "cache-5";
     private static final String HOOK = "prestop";
-    /** A restarted primary calls itself a primary until it hears of its successor, and its cluster state is not ok before that. */
+    /**
+     * The tuned readiness probe. It also checks the cluster's state, because a restarted primary calls itself a primary
+     * until it hears of its successor. Until then, its cluster state is not ok.
+     */
     private static final String READY_WHEN_IN_SYNC = """
             valkey-cli cluster info | grep -q -e cluster_state:ok -e cluster_slots_assigned:0
             valkey-cli info replication | grep -q -e role:master -e master_link_status:up
@@ -102,13 +106,25 @@ final class SampleCluster {
                         .filter(table -> !table.matches("(?s)\\S+ +3 +" + servers.count() + " +True .*")));
     }
 
+    /** Fills the shards if the cluster has {@link Variation#LARGE_SHARDS}, and returns the number of loaded keys. */
+    long loadLargeShards() {
+        if (!variations.contains(Variation.LARGE_SHARDS)) {
+            return 0;
+        }
+        Cli.say("# each shard gets %d MB", ServerPlacement.LARGE_SHARD_MEGABYTES);
+        return new ServerPlacement(new DirectCluster(servers.pods())).load(ServerPlacement.LARGE_SHARD_MEGABYTES);
+    }
+
     /** Removes the keys and the events of an earlier run. */
     void flush() {
         cli("cache-0", "--cluster call 127.0.0.1:6379 flushall --cluster-only-primaries");
         client.v1().events().inNamespace(Kube.NAMESPACE).delete();
     }
 
-    /** Returns the arguments of kubectl that give the pod a CPU request which it has not had. */
+    /**
+     * Returns the arguments of kubectl that resize the pod. Each restart gets a new CPU request, so that the patch
+     * always changes the pod.
+     */
     String[] resize(String pod) {
         String patch =
                 "{\"spec\":{\"containers\":[{\"name\":\"server\",\"resources\":{\"requests\":{\"cpu\":\"%dm\"}}}]}}";
@@ -134,7 +150,7 @@ final class SampleCluster {
                 .orElseThrow();
     }
 
-    /** The StatefulSet goes first, so that no request for one of its pods starts another maintenance. */
+    /** Deletes the StatefulSet before its pods, so that the deletion of a pod starts no new maintenance. */
     void delete() {
         Kube.in("delete", "statefulsets,services,poddisruptionbudgets,jobs", "--all");
         Kube.in("delete", "pods", "--all", "--ignore-not-found", "--grace-period=1");
@@ -167,7 +183,7 @@ final class SampleCluster {
         return number(cli("cache-0", "cluster info"), "cluster_current_epoch");
     }
 
-    /** Counts the keys on the primaries that the client has loaded before its traffic. */
+    /** Counts the keys that were loaded before the traffic began, and that the primaries still have. */
     long loadedKeys() {
         return names(servers.pods()).stream()
                 .filter(SampleCluster::isPrimary)
@@ -178,7 +194,10 @@ final class SampleCluster {
                 .sum();
     }
 
-    /** Leaves each server 4 MB for the client's writes, which is too little for the slots of another. */
+    /**
+     * Leaves each server 4 MB of free memory. That is enough for the client's writes, but too little for the slots of
+     * another server.
+     */
     void limitMemory() {
         names(servers.pods())
                 .forEach(pod -> cli(
@@ -234,12 +253,24 @@ final class SampleCluster {
                             .endEmptyDir()
                             .build());
         }
+        if (variations.contains(Variation.LARGE_SHARDS)) {
+            Quantity room = new Quantity(ServerPlacement.LARGE_SHARD_ROOM);
+            server.getResources().getLimits().put("memory", room);
+            statefulSet
+                    .getSpec()
+                    .getVolumeClaimTemplates()
+                    .getFirst()
+                    .getSpec()
+                    .getResources()
+                    .getRequests()
+                    .put("storage", room);
+        }
         if (variations.contains(Variation.SLOW_COPY)) {
             server.getArgs().addAll(List.of("--repl-diskless-sync-delay", "15"));
         }
         if (protection.sigterm()) {
-            // Valkey would otherwise hold back writes until it has saved an RDB file, which the append-only file makes
-            // needless.
+            // Without nosave, Valkey holds back writes until it has saved an RDB file. The append-only file makes that
+            // RDB file needless.
             server.getArgs().addAll(List.of("--shutdown-on-sigterm", "nosave", "failover"));
         }
         if (protection.tuned()) {

@@ -19,7 +19,9 @@ import org.knowm.xchart.style.Styler;
 import org.knowm.xchart.style.XYStyler;
 import org.knowm.xchart.style.markers.SeriesMarkers;
 
-/** Draws the acknowledged writes over time of one {@link Comparison} as SVG. */
+/**
+ * Draws the acknowledged writes over time of one {@link Comparison} as SVG. Each line is the run with the median pause.
+ */
 final class WritesChart {
     /** The picture begins this long before the drain. */
     static final int SECONDS_BEFORE = 3;
@@ -56,12 +58,13 @@ final class WritesChart {
         chart.setYAxisTitle("acknowledged writes/s");
         style(chart.getStyler());
         double end = LINES.stream()
-                .map(line -> comparison.with(line.protection()).orElseThrow().writes())
+                .map(line ->
+                        comparison.medianRun(line.protection()).orElseThrow().writes())
                 .mapToDouble(rates -> rates.get(rates.size() - 1).second())
                 .min()
                 .orElseThrow();
         for (Line line : LINES) {
-            List<Rate> rates = comparison.with(line.protection()).orElseThrow().writes().stream()
+            List<Rate> rates = comparison.medianRun(line.protection()).orElseThrow().writes().stream()
                     .filter(rate -> rate.second() >= -SECONDS_BEFORE && rate.second() <= end)
                     .toList();
             XYSeries series = chart.addSeries(
