@@ -11,8 +11,8 @@ record Comparison(DisruptionCase disruption, Map<Protection, Runs<DisruptionResu
     static final List<Protection> PROTECTIONS = List.of(
             Protection.PLAIN, Protection.TUNED_SIGTERM, Protection.HOOK, Protection.TUNED_HOOK, Protection.WEBHOOK);
 
-    /** Twice the attempts that a drain of the case {@code drains} needs with the operator (measured). */
-    private static final int MOST_ATTEMPTS = 4;
+    /** The attempts that a drain of the case {@code drains} needs with the operator (measured). */
+    private static final int MOST_ATTEMPTS = 2;
 
     /** Whether each protection that the case compares has a result. Only then is the case written to the page. */
     boolean complete() {

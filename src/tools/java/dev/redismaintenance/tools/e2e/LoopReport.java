@@ -18,8 +18,7 @@ record LoopReport(LoopCase loopCase, Runs<LoopResult> runs) {
      */
     private static final Duration LEAST_BASELINE = Duration.ofSeconds(8);
 
-    /** Without volumes, each evicted pod needs a full copy. Measured: 29 s after a first drain of 4 s. */
-    private static final Duration LEAST_BASELINE_WITHOUT_VOLUMES = Duration.ofSeconds(15);
+    
 
     private static final String HEAD = """
             | volumes | pause | protection | runs | longest time without a write | seconds of the drains | \
@@ -74,9 +73,7 @@ record LoopReport(LoopCase loopCase, Runs<LoopResult> runs) {
     }
 
     private Optional<String> slowDrain(Duration first) {
-        Duration least =
-                loopCase.variations().contains(Variation.NO_VOLUMES) ? LEAST_BASELINE_WITHOUT_VOLUMES : LEAST_BASELINE;
-        Duration limit = Collections.max(List.of(first, least)).multipliedBy(MOST_TIMES_THE_FIRST);
+        Duration limit = Collections.max(List.of(first, LEAST_BASELINE)).multipliedBy(MOST_TIMES_THE_FIRST);
         return runs.times(run -> Collections.max(run.drains()))
                 .median()
                 .filter(slowest -> slowest.compareTo(limit) > 0)

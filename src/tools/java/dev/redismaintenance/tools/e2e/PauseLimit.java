@@ -5,8 +5,8 @@ import java.util.Optional;
 
 /** The pause of writes from which a benchmark counts the operator as having become worse. */
 final class PauseLimit {
-    /** About twice the longest pause of the operator on the page about drains, which was 295 ms. */
-    static final Duration LIMIT = Duration.ofMillis(600);
+    /** The longest pause of the operator on the page about drains is 295 ms. */
+    static final Duration LIMIT = Duration.ofMillis(400);
 
     private PauseLimit() {}
 
