@@ -160,30 +160,30 @@ class ArchitectureTest {
 
     @Test
     void the_deciders_of_the_loop_make_no_call_and_change_no_memory() {
-        noClasses().that(simpleName("ClusterPlanner").or(simpleName("PodDecider")).or(simpleName("PodRelease")).or(simpleName("Effect"))
-                        .or(simpleName("NextProgress")).or(simpleName("GiveUpPolicy")).or(simpleName("Supported"))
+        noClasses().that(simpleName("ClusterPlanner").or(simpleName("PodDecider")).or(simpleName("PodReleaseDecider")).or(simpleName("StepImpact"))
+                        .or(simpleName("ProgressRecordCalculator")).or(simpleName("GiveUpPolicy")).or(simpleName("Supported"))
                         .or(simpleName("RequestOrder")))
                 .should().dependOnClassesThat(resideInAnyPackage(room("operator.memory"), room("operator.underway"), room("server"))
-                        .or(simpleName("Kubernetes")).or(simpleName("Observer")).or(simpleName("Reconciliation")))
+                        .or(simpleName("Kubernetes")).or(simpleName("Observer")).or(simpleName("MaintenanceInPass")))
                 .check(CLASSES);
     }
 
     /** The status is output. What a decision needs of the past is in the snapshot and in the record of the progress. */
     @Test
     void only_reports_the_rest_api_and_the_adapter_for_earlier_versions_read_a_status() {
-        Set<String> reports = Set.of("Reported", "ConditionList", "StatusQuote", "PodFindings", "HoldCause", "MaintenanceLog",
+        Set<String> reports = Set.of("ReportedStatus", "ConditionList", "StatusQuote", "PodFindingsAnnotation", "PodHoldMessage", "MaintenanceLog",
                 "LoopListener",
-                "PodReporter", "WorkerReporter", "ErrorReporter", "StatusLimit", "ClusterReportLoop", "DryRunWrites");
+                "PodStatusReporter", "WorkerStatusReporter", "ErrorReporter", "StatusWriteThrottle", "ClusterReportLoop", "DryRunWrites");
         List<String> readers = CLASSES.that(not(resideInAnyPackage(room("api"), room("rest"), room("operator.report")))).stream()
                 .filter(type -> type.getCodeUnitAccessesFromSelf().stream().anyMatch(ArchitectureTest::readsStatus))
                 .map(JavaClass::getSimpleName).filter(name -> !reports.contains(name)).toList();
-        assertEquals(List.of("EarlierStatus"), readers);
+        assertEquals(List.of("LegacyStatusReader"), readers);
     }
 
     @Test
     void hold_release_and_failing_closed_do_not_depend_on_who_has_asked_for_a_maintenance() {
-        Set<String> deciders = Set.of("ReleasePlanner", "DeletionCost", "ReadyCheck", "PodRelease", "ReleaseCheck", "ReleaseSurvey",
-                "StoppedPodSurvey", "LeftOutPods", "DrainableLabeler", "PodProtection", "FailClosed", "FailClosedSource");
+        Set<String> deciders = Set.of("ReleasePlanner", "DeletionCost", "ReadyConditionGuard", "PodReleaseDecider", "ReleaseCheck", "PodReleaseObserver",
+                "StoppedPodFinder", "PodsWithoutMaintenance", "DrainableLabeler", "EvictionAndUpdatePolicy", "FailClosedMode", "FailClosedWorkloadFinder");
         List<JavaClass> found = CLASSES.stream().filter(type -> deciders.contains(type.getSimpleName())).toList();
         assertEquals(deciders.size(), found.size());
         assertEquals(List.of(), found.stream().flatMap(type -> type.getCodeUnitAccessesFromSelf().stream())
@@ -192,13 +192,13 @@ class ArchitectureTest {
 
     private static boolean readsOrigin(JavaAccess<?> access) {
         String owner = access.getTargetOwner().getSimpleName();
-        return owner.startsWith("Automatic") || !owner.equals(access.getOriginOwner().getSimpleName())
+        return owner.startsWith("Automatic") || owner.equals("AbsentServerObserver") || !owner.equals(access.getOriginOwner().getSimpleName())
                 && Set.of("automatic", "isAutomaticRoot", "origin", "requestedBy", "forUpdate").contains(access.getName());
     }
 
     private static boolean readsStatus(JavaAccess<?> access) {
         String owner = access.getTargetOwner().getSimpleName();
-        return owner.equals("Reported") || owner.equals("ConditionList") && access.getName().equals("find")
+        return owner.equals("ReportedStatus") || owner.equals("ConditionList") && access.getName().equals("find")
                 || owner.equals("NodeMaintenance") && access.getName().equals("getStatus");
     }
 

@@ -4,27 +4,27 @@ import static io.quarkiverse.operatorsdk.runtime.Constants.QOSDK_USE_BUILDTIME_N
 
 import dev.redismaintenance.kubernetes.ExtraMetadata;
 import dev.redismaintenance.kubernetes.Kubernetes;
-import dev.redismaintenance.kubernetes.client.DrainSource;
+import dev.redismaintenance.kubernetes.client.InformerPodsAndWorkers;
 import dev.redismaintenance.kubernetes.client.Fabric8Kubernetes;
 import dev.redismaintenance.kubernetes.watch.Informers;
-import dev.redismaintenance.operator.drains.AdmissionChecks;
+import dev.redismaintenance.operator.drains.AdmissionCheckRunner;
 import dev.redismaintenance.operator.drains.DeletionCheck;
 import dev.redismaintenance.operator.drains.DeletionDelay;
 import dev.redismaintenance.operator.drains.DisruptionPolicy;
 import dev.redismaintenance.operator.drains.DisruptionRouter;
 import dev.redismaintenance.operator.drains.DrainSettings;
-import dev.redismaintenance.operator.drains.LeaveRequestRecorder;
-import dev.redismaintenance.operator.drains.PodProtection;
+import dev.redismaintenance.operator.drains.StopRequestRecorder;
+import dev.redismaintenance.operator.drains.EvictionAndUpdatePolicy;
 import dev.redismaintenance.operator.loop.MaintenanceLoop;
 import dev.redismaintenance.operator.loop.OperatorSettings;
 import dev.redismaintenance.operator.loop.Pace;
 import dev.redismaintenance.operator.sdk.InServiceKeeper;
 import dev.redismaintenance.operator.sdk.InformerHealth;
-import dev.redismaintenance.operator.sdk.InformerSource;
-import dev.redismaintenance.operator.sdk.LastingReadiness;
+import dev.redismaintenance.operator.sdk.InformerLifecycleEventSource;
+import dev.redismaintenance.operator.sdk.OperatorReadinessCheck;
 import dev.redismaintenance.operator.sdk.MissingPermissions;
 import dev.redismaintenance.operator.sdk.OperatorMetrics;
-import dev.redismaintenance.operator.sdk.PassRunner;
+import dev.redismaintenance.operator.sdk.PassQueueRunner;
 import dev.redismaintenance.operator.sdk.SdkMetrics;
 import dev.redismaintenance.operator.sdk.WithoutMaxInterval;
 import dev.redismaintenance.operator.underway.CountedSlotWork;
@@ -101,7 +101,7 @@ final class OperatorBeans {
     @Singleton
     @Readiness
     HealthCheck readiness(Informers informers) {
-        return new LastingReadiness(informers::states, System::nanoTime);
+        return new OperatorReadinessCheck(informers::states, System::nanoTime);
     }
 
     @Produces
@@ -125,8 +125,8 @@ final class OperatorBeans {
 
     @Produces
     @Singleton
-    InformerSource informerSource(KubernetesClient client, Informers informers, ExtraMetadata extra) {
-        return new InformerSource(informers, new InServiceKeeper(Fabric8Kubernetes.alwaysFresh(client, informers, extra)));
+    InformerLifecycleEventSource informerSource(KubernetesClient client, Informers informers, ExtraMetadata extra) {
+        return new InformerLifecycleEventSource(informers, new InServiceKeeper(Fabric8Kubernetes.alwaysFresh(client, informers, extra)));
     }
 
     @Produces
@@ -148,8 +148,8 @@ final class OperatorBeans {
                 Optional.of(config.webhook()).filter(OperatorConfig.Webhook::enabled).map(OperatorBeans::webhookSettings));
     }
 
-    static DrainSource drainSource(Informers informers, OperatorConfig config) {
-        return new DrainSource(informers, Set.copyOf(config.automaticRemovalTaints().orElse(List.of())));
+    static InformerPodsAndWorkers drainSource(Informers informers, OperatorConfig config) {
+        return new InformerPodsAndWorkers(informers, Set.copyOf(config.automaticRemovalTaints().orElse(List.of())));
     }
 
     private static DrainSettings.Webhook webhookSettings(OperatorConfig.Webhook webhook) {
@@ -162,13 +162,13 @@ final class OperatorBeans {
     DisruptionPolicy disruptionPolicy(Kubernetes kubernetes, Informers informers, MaintenanceLoop loop, OperatorConfig config,
             KubernetesClient client) {
         Clock clock = Clock.systemUTC();
-        DrainSource source = drainSource(informers, config);
-        LeaveRequestRecorder requests = new LeaveRequestRecorder(kubernetes, source.freshWorkers(client),
+        InformerPodsAndWorkers source = drainSource(informers, config);
+        StopRequestRecorder requests = new StopRequestRecorder(kubernetes, source.freshWorkers(client),
                 Executors.newSingleThreadExecutor(DaemonThreads.named("leave-request")), clock);
         ExecutorService checks = Executors.newFixedThreadPool(RELEASE_CHECKS, DaemonThreads.named("release-check"));
         return new DisruptionRouter(source,
-                new PodProtection(source, kubernetes, loop.memory(), requests, loop.releases()::objection,
-                        new AdmissionChecks(checks, clock), clock),
+                new EvictionAndUpdatePolicy(source, kubernetes, loop.memory(), requests, loop.releases()::objection,
+                        new AdmissionCheckRunner(checks, clock), clock),
                 new DeletionDelay(new DeletionCheck(source, kubernetes, loop.shards(), requests, clock), checks, clock));
     }
 
@@ -199,9 +199,9 @@ final class OperatorBeans {
 
     @Produces
     @Singleton
-    PassRunner passes(KubernetesClient client, OperatorMetrics metrics, MaintenanceLoop loop, ExtraMetadata extra,
+    PassQueueRunner passes(KubernetesClient client, OperatorMetrics metrics, MaintenanceLoop loop, ExtraMetadata extra,
                       @ConfigProperty(name = "quarkus.operator-sdk.concurrent-reconciliation-threads") int threads) {
-        return new PassRunner(loop, client, metrics, new MissingPermissions(new Fabric8Kubernetes(client, extra), loop.memory()), threads);
+        return new PassQueueRunner(loop, client, metrics, new MissingPermissions(new Fabric8Kubernetes(client, extra), loop.memory()), threads);
     }
 
     /** In place of the extension's own, for {@link WithoutMaxInterval}. */

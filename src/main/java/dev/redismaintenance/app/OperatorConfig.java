@@ -1,7 +1,7 @@
 package dev.redismaintenance.app;
 
 import dev.redismaintenance.operator.drains.DrainSettings;
-import dev.redismaintenance.operator.drains.FailClosed;
+import dev.redismaintenance.operator.drains.FailClosedMode;
 import io.smallrye.config.ConfigMapping;
 import io.smallrye.config.WithDefault;
 import java.time.Duration;
@@ -97,7 +97,7 @@ public interface OperatorConfig {
 
         /** Selects the workloads whose pods the API server refuses to stop when its call of the webhook fails. */
         @WithDefault("Held")
-        FailClosed failClosed();
+        FailClosedMode failClosed();
 
         /** How long the webhook still answers after SIGTERM. */
         @WithDefault("5s")

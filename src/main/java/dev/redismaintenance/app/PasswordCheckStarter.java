@@ -1,6 +1,6 @@
 package dev.redismaintenance.app;
 
-import dev.redismaintenance.kubernetes.client.DrainSource;
+import dev.redismaintenance.kubernetes.client.InformerPodsAndWorkers;
 import dev.redismaintenance.kubernetes.watch.Informers;
 import dev.redismaintenance.operator.loop.MaintenanceLoop;
 import dev.redismaintenance.threads.SharedTimer;
@@ -23,7 +23,7 @@ final class PasswordCheckStarter {
 
     void start(@Observes StartupEvent started, OperatorConfig config, Informers informers, MaintenanceLoop loop) {
         if (config.automatic() && config.webhook().enabled()) {
-            DrainSource source = new DrainSource(informers);
+            InformerPodsAndWorkers source = new InformerPodsAndWorkers(informers);
             timer.every(PERIOD, "the check of passwords", () -> loop.checkPasswords(source.podsWithPassword()));
         }
     }

@@ -1,12 +1,12 @@
 package dev.redismaintenance.app;
 
 import dev.redismaintenance.kubernetes.Kubernetes;
-import dev.redismaintenance.kubernetes.client.DrainSource;
-import dev.redismaintenance.kubernetes.client.OptInReader;
+import dev.redismaintenance.kubernetes.client.Fabric8UncachedOptIns;
+import dev.redismaintenance.kubernetes.client.InformerPodsAndWorkers;
 import dev.redismaintenance.kubernetes.watch.Informers;
 import dev.redismaintenance.operator.drains.DisruptionPolicy;
-import dev.redismaintenance.operator.drains.FailClosed;
-import dev.redismaintenance.operator.drains.FailClosedSource;
+import dev.redismaintenance.operator.drains.FailClosedMode;
+import dev.redismaintenance.operator.drains.FailClosedWorkloadFinder;
 import dev.redismaintenance.operator.drains.FailClosedWorkloads;
 import dev.redismaintenance.operator.sdk.OperatorMetrics;
 import dev.redismaintenance.webhook.Webhook;
@@ -45,14 +45,14 @@ final class WebhookStarter {
             Instance<DisruptionPolicy> policy,
             OperatorMetrics metrics) {
         if (config.webhook().enabled()) {
-            FailClosed mode = config.webhook().failClosed();
-            FailClosedWorkloads workloads = mode == FailClosed.Never
+            FailClosedMode mode = config.webhook().failClosed();
+            FailClosedWorkloads workloads = mode == FailClosedMode.Never
                     ? FailClosedWorkloads.NONE
-                    : new FailClosedSource(
+                    : new FailClosedWorkloadFinder(
                             mode,
-                            new DrainSource(informers),
+                            new InformerPodsAndWorkers(informers),
                             kubernetes,
-                            new OptInReader(client, informers.namespaces()));
+                            new Fabric8UncachedOptIns(client, informers.namespaces()));
             Webhook running = Webhook.start(
                     client, settings(config.webhook()), policy.get(), metrics.webhookAnswers(), workloads);
             webhook = Optional.of(running);

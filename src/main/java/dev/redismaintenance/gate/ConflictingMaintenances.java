@@ -53,7 +53,9 @@ final class ConflictingMaintenances {
             List<Peer> conflicting = first.stream()
                     .filter(p -> p.is(Peer.Is.EXCLUSIVE) || (!p.settled() && (movesSlots || sharesShard(p))))
                     .toList();
-            return conflicting.isEmpty() ? Optional.empty() : Optional.of(goesFirst(conflicting) + ", because it changes this cluster too");
+            return conflicting.isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(goesFirst(conflicting) + ", because it changes this cluster too");
         });
     }
 
@@ -84,7 +86,8 @@ final class ConflictingMaintenances {
         if (ofOtherWorkers.isEmpty()) {
             return Optional.empty();
         }
-        Set<NodeId> otherNodes = ofOtherWorkers.stream().flatMap(this::leavingWith).collect(Collectors.toSet());
+        Set<NodeId> otherNodes =
+                ofOtherWorkers.stream().flatMap(this::leavingWith).collect(Collectors.toSet());
         Set<NodeId> gone = new TreeSet<>(otherNodes);
         gone.addAll(question.away().leaving());
         question.moving().home().ifPresent(gone::add);
@@ -130,8 +133,8 @@ final class ConflictingMaintenances {
                 .forEach(p -> p.node().ifPresent(down::remove));
         return view.survivableFailures(down) >= 0
                 ? Optional.empty()
-                : Optional.of(
-                        goesFirst(ofOtherWorkers) + ", because both at once would take away the majority of the voting primaries");
+                : Optional.of(goesFirst(ofOtherWorkers)
+                        + ", because both at once would take away the majority of the voting primaries");
     }
 
     /**

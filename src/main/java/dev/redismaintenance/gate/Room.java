@@ -84,7 +84,7 @@ public final class Room {
 
     /** Returns how many bytes of its own slots the node could take back once it is empty. The node must have a report. */
     public static long forReturn(ClusterView view, Member node, KeyLoss allowed) {
-        ClusterView emptied = view.withReport(node.id(), report -> report.with(Backlog.afterSending(report).withoutData()));
+        ClusterView emptied = view.withReport(node.id(), report -> report.with(ReplicationBacklogCheck.afterSending(report).withoutData()));
         return room(emptied.members().get(node.id()), true, allowed, Data.OWN);
     }
 
@@ -159,10 +159,10 @@ public final class Room {
         return cannotSend(source, forFork(source));
     }
 
-    /** Returns whether the server lacks the memory to send slots atomically: for the fork, or on Redis for the {@link Backlog}. */
+    /** Returns whether the server lacks the memory to send slots atomically: for the fork, or on Redis for the {@link ReplicationBacklogCheck}. */
     public static boolean onlyKeyByKey(Member source, KeyLoss allowed) {
         boolean startsBacklog = source.report().filter(report -> report.way() == MoveWay.ATOMIC_FROM_TARGET).isPresent();
-        return cannotFork(source).isPresent() || (startsBacklog && Backlog.doesNotFit(source, allowed).isPresent());
+        return cannotFork(source).isPresent() || (startsBacklog && ReplicationBacklogCheck.doesNotFit(source, allowed).isPresent());
     }
 
     /** Returns how slots leave this server. */

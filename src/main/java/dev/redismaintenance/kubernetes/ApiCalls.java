@@ -25,7 +25,7 @@ public final class ApiCalls {
     public static boolean podIsGone(KubernetesClientException e) {
         return failedWith(e, HttpURLConnection.HTTP_NOT_FOUND)
                 || failedWith(e, HttpURLConnection.HTTP_CONFLICT)
-                || (e.getCode() == UNPROCESSABLE && StatusText.whole(e).contains("is invalid: metadata.uid"));
+                || (e.getCode() == UNPROCESSABLE && ApiErrorMessage.whole(e).contains("is invalid: metadata.uid"));
     }
 
     /**
@@ -33,7 +33,7 @@ public final class ApiCalls {
      * deny a write with 404 or 409 too, and the code then does not have its usual meaning.
      */
     public static boolean failedWith(KubernetesClientException e, int code) {
-        return e.getCode() == code && Refusal.of(e).isEmpty();
+        return e.getCode() == code && WriteRefusalReason.of(e).isEmpty();
     }
 
     /** Returns the object, or empty if it does not exist. */
@@ -70,14 +70,14 @@ public final class ApiCalls {
 
     public static KubernetesException failure(String verb, String resource, KubernetesClientException e) {
         String call = verb + " " + resource;
-        String sentence = StatusText.of(e);
+        String sentence = ApiErrorMessage.of(e);
         if (namespaceEnds(e)) {
             return KubernetesException.inEndingNamespace(
                     "the namespace is being deleted, and nothing can be created in it any more (" + call + "): "
                             + sentence,
                     e);
         }
-        Optional<Refusal> refusal = READS.contains(verb) ? Optional.empty() : Refusal.of(e);
+        Optional<WriteRefusalReason> refusal = READS.contains(verb) ? Optional.empty() : WriteRefusalReason.of(e);
         if (refusal.isPresent()) {
             String advice = refusal.get().advice(sentence, verb.equals("create") && !resource.contains("/"));
             return KubernetesException.ofRefusal(

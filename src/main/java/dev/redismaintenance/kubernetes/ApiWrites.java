@@ -130,7 +130,7 @@ public record ApiWrites(KubernetesClient client, ExtraMetadata extra, boolean dr
         } catch (KubernetesClientException e) {
             boolean unanswered = e.getStatus() == null && e.getCode() <= 0;
             boolean busy = e.getCode() == TOO_MANY_REQUESTS || e.getCode() >= HttpURLConnection.HTTP_INTERNAL_ERROR;
-            if (!(unanswered || busy) || Refusal.of(e).isPresent()) {
+            if (!(unanswered || busy) || WriteRefusalReason.of(e).isPresent()) {
                 throw e;
             }
             return write.apply(client);

@@ -18,7 +18,7 @@ public final class ForbiddenText {
 
     /** Returns whether the sentence is that of the authorizer. Quotas, policies and webhooks answer a write with 403 too. */
     static boolean namesPermission(KubernetesClientException e) {
-        return e.getCode() == HttpURLConnection.HTTP_FORBIDDEN && REFUSAL.matcher(StatusText.whole(e)).find();
+        return e.getCode() == HttpURLConnection.HTTP_FORBIDDEN && REFUSAL.matcher(ApiErrorMessage.whole(e)).find();
     }
 
     /**
@@ -29,9 +29,9 @@ public final class ForbiddenText {
         if (e.getCode() != HttpURLConnection.HTTP_FORBIDDEN) {
             return Optional.empty();
         }
-        Matcher said = REFUSAL.matcher(StatusText.whole(e));
+        Matcher said = REFUSAL.matcher(ApiErrorMessage.whole(e));
         String meant = (verb + " " + resource).strip();
         String right = !said.find() ? meant : said.group(1) + " " + (resource.split("\\.")[0].equals(said.group(2)) ? resource : said.group(2));
-        return Optional.of("the operator may not " + right + "; grant it in its Role: " + StatusText.of(e));
+        return Optional.of("the operator may not " + right + "; grant it in its Role: " + ApiErrorMessage.of(e));
     }
 }

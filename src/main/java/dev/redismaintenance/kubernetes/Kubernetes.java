@@ -4,7 +4,7 @@ import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.api.NodeMaintenanceStatus;
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.client.ClientPod;
-import dev.redismaintenance.cluster.pod.LeaveRequest;
+import dev.redismaintenance.cluster.pod.StopRequest;
 import dev.redismaintenance.cluster.pod.Mark;
 import dev.redismaintenance.cluster.pod.PasswordSource;
 import dev.redismaintenance.cluster.pod.PodFacts;
@@ -12,7 +12,7 @@ import dev.redismaintenance.cluster.pod.UpdatePlan;
 import dev.redismaintenance.cluster.slots.Transfer;
 import dev.redismaintenance.cluster.view.Loan;
 import dev.redismaintenance.cluster.view.Placement;
-import dev.redismaintenance.cluster.view.PodRecord;
+import dev.redismaintenance.cluster.view.SnapshotRequestList;
 import dev.redismaintenance.cluster.view.RepairRecord;
 import dev.redismaintenance.snapshot.Snapshot;
 import java.time.Instant;
@@ -72,8 +72,8 @@ public interface Kubernetes extends Machines {
     }
 
     /** What helps whoever cannot get at the pod's server. */
-    default PodHints hints(String namespace, String pod) throws KubernetesException {
-        return PodHints.NONE;
+    default PodFailureHints hints(String namespace, String pod) throws KubernetesException {
+        return PodFailureHints.NONE;
     }
 
     /** Returns the pod that has this IP address to itself. Only the namespaces that the operator serves are searched, this one first. */
@@ -101,7 +101,7 @@ public interface Kubernetes extends Machines {
     void recordAdmission(String namespace, PodFacts pod, Optional<Instant> at) throws KubernetesException;
 
     /** Records or removes the request that the pod should leave. Nothing is written to another pod that has taken its name. */
-    void recordLeaveRequest(String namespace, PodFacts pod, Optional<LeaveRequest> request) throws KubernetesException;
+    void recordStopRequest(String namespace, PodFacts pod, Optional<StopRequest> request) throws KubernetesException;
 
     /** What the pod's readiness gate says. Nothing is written to another pod that has taken its name meanwhile. */
     void sayInService(String namespace, PodFacts pod, boolean inService) throws KubernetesException;
@@ -121,7 +121,7 @@ public interface Kubernetes extends Machines {
     /** Does the same for a snapshot with annotations. */
     void createSnapshot(String namespace, Snapshot snapshot) throws KubernetesException;
 
-    void recordRequests(String namespace, String snapshotName, PodRecord record) throws KubernetesException;
+    void recordRequests(String namespace, String snapshotName, SnapshotRequestList record) throws KubernetesException;
 
     void recordLoans(String namespace, String snapshotName, List<Loan> loans) throws KubernetesException;
 
@@ -189,12 +189,12 @@ public interface Kubernetes extends Machines {
     }
 
     /** Returns the clusters whose placement needs a pass. It asks only the informers, and is empty without them. */
-    default List<RepairRequest> repairRequests(String namespace) {
+    default List<PlacementRepairRequest> repairRequests(String namespace) {
         return List.of();
     }
 
     /** @throws KubernetesException a conflict if the ProtectedCluster has changed since */
-    void recordRepair(String namespace, StoredReport report, RepairRecord record) throws KubernetesException;
+    void recordRepair(String namespace, StoredProtectedCluster report, RepairRecord record) throws KubernetesException;
 
     /** Sets or removes the label which says that the pod's cluster cannot lose the pod's Kubernetes Node. */
     void sayAtRisk(String namespace, String pod, boolean atRisk) throws KubernetesException;

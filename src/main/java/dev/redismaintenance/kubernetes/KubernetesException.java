@@ -23,7 +23,7 @@ public final class KubernetesException extends Exception {
         return new KubernetesException(message, Kind.NAMESPACE_ENDS, cause);
     }
 
-    /** A write is refused although the operator has the permission ({@link Refusal}): tried again it is refused again. */
+    /** A write is refused although the operator has the permission ({@link WriteRefusalReason}): tried again it is refused again. */
     public static KubernetesException ofRefusal(String message, Throwable cause) {
         return new KubernetesException(message, Kind.REFUSED, cause);
     }

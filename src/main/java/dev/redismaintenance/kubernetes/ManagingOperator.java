@@ -65,7 +65,7 @@ public record ManagingOperator(String name, Optional<String> pause) {
      * Returns the warning that the managing operator may abort the full sync of a replica. The redis-operator of
      * OT-CONTAINER-KIT sends CLUSTER REPLICATE to each replica whose link is down ({@code RepairStaleReplication}).
      */
-    public String restartsCopies() {
+    public String abortedSyncWarning() {
         return "The operator that manages " + name
                 + " may abort each copy, by attaching the replica again. Pause it until the replica is in sync, "
                 + howToPause();

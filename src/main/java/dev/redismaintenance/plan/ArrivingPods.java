@@ -54,7 +54,10 @@ public record ArrivingPods(Situation s) {
             return new Decision.Wait(Reason.WaitingForViews, MessageText.cause(decided.message()), decided.gates());
         }
         return exist() || (ownPodHasMoved && s.trouble().isPresent())
-                ? new Decision.Wait(Reason.WaitingForPod, awaited() + " has just restarted or moved, and has not joined the cluster yet", decided.gates())
+                ? new Decision.Wait(
+                        Reason.WaitingForPod,
+                        awaited() + " has just restarted or moved, and has not joined the cluster yet",
+                        decided.gates())
                 : decided;
     }
 

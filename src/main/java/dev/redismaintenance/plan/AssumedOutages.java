@@ -19,15 +19,15 @@ import java.util.TreeSet;
  */
 public record AssumedOutages(UnavailableNodes steps, UnavailableNodes release, Set<NodeId> touched) {
 
-    public static AssumedOutages of(Situation s, Scope scope) {
+    public static AssumedOutages of(Situation s, MaintenanceScope scope) {
         Set<NodeId> node = s.node().map(Set::of).orElse(Set.of());
-        Set<NodeId> leaving = new TreeSet<>(scope == Scope.MOVE ? node : s.machineOfTarget());
+        Set<NodeId> leaving = new TreeSet<>(scope == MaintenanceScope.MOVE ? node : s.machineOfTarget());
         Set<NodeId> all = new TreeSet<>(s.released());
         all.addAll(leaving);
         return new AssumedOutages(
                 new UnavailableNodes(s.released(), leaving),
                 UnavailableNodes.of(all),
-                withoutDown(s, scope == Scope.MACHINE ? leaving : node));
+                withoutDown(s, scope == MaintenanceScope.MACHINE ? leaving : node));
     }
 
     /**
@@ -45,7 +45,7 @@ public record AssumedOutages(UnavailableNodes steps, UnavailableNodes release, S
      * Returns the outages to assume before a maintenance begins. The maintenance of a single pod is refused at its
      * start if the pod's worker could not be released afterwards.
      */
-    public UnavailableNodes admission(Scope scope) {
-        return scope == Scope.MACHINE ? release : steps;
+    public UnavailableNodes admission(MaintenanceScope scope) {
+        return scope == MaintenanceScope.MACHINE ? release : steps;
     }
 }

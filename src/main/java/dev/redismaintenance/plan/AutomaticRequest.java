@@ -1,7 +1,7 @@
 package dev.redismaintenance.plan;
 
 import dev.redismaintenance.cluster.NodeId;
-import dev.redismaintenance.cluster.pod.LeaveRequest;
+import dev.redismaintenance.cluster.pod.StopRequest;
 import dev.redismaintenance.cluster.view.Member;
 import java.util.List;
 import java.util.Optional;
@@ -23,17 +23,17 @@ import java.util.Set;
  * @param stalled whether the maintenance was stalled at its last reconciliation
  */
 public record AutomaticRequest(
-        Optional<LeaveRequest.Kind> kind,
+        Optional<StopRequest.Kind> kind,
         Set<NodeId> awaited,
         Set<NodeId> overdue,
         Set<NodeId> failedShards,
         Set<NodeId> moving,
         List<Member> unjoined,
-        CopyNeed copy,
+        EvictionConstraints copy,
         Optional<PendingDeletion> deletion,
         boolean stalled) {
 
     public boolean isUpdate() {
-        return kind.equals(Optional.of(LeaveRequest.Kind.Update));
+        return kind.equals(Optional.of(StopRequest.Kind.Update));
     }
 }

@@ -3,8 +3,8 @@ package dev.redismaintenance.plan;
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.SlotRanges;
-import dev.redismaintenance.cluster.node.ServerRun;
-import dev.redismaintenance.cluster.node.ServerRun.Standing;
+import dev.redismaintenance.cluster.node.ObservedServerProcess;
+import dev.redismaintenance.cluster.node.ObservedServerProcess.Standing;
 import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.cluster.view.Placement;
@@ -33,7 +33,7 @@ import java.util.stream.Stream;
  * @param guests the slots that other maintenances have moved
  */
 public record ChangesByOthers(
-        ClusterView view, Recorded recorded, Set<ServerRun> runs, Set<NodeId> lent, SlotRanges guests) {
+        ClusterView view, Recorded recorded, Set<ObservedServerProcess> runs, Set<NodeId> lent, SlotRanges guests) {
     /** Returns whether somebody has taken the node out of the cluster. */
     public static boolean removed(Situation s) {
         return of(s).filter(changes -> s.target().filter(changes::isRemoved).isPresent())
@@ -56,7 +56,7 @@ public record ChangesByOthers(
      * Returns the server's process, to be stored, if the node is a member with the role that its maintenance has given
      * it.
      */
-    public static Optional<ServerRun> runInPlace(Situation s) {
+    public static Optional<ObservedServerProcess> runInPlace(Situation s) {
         return of(s).flatMap(changes -> s.target().filter(changes::isInPlace))
                 .flatMap(node -> run(node, node.role() == Role.PRIMARY ? Standing.PRIMARY : Standing.REPLICA));
     }
@@ -65,7 +65,7 @@ public record ChangesByOthers(
      * Returns the server's process, to be stored, if somebody has removed the node with {@code --cluster del-node}. The
      * removal has to be stored, because no server shows it any more once the pod has restarted empty.
      */
-    public static Optional<ServerRun> runRemoved(Situation s) {
+    public static Optional<ObservedServerProcess> runRemoved(Situation s) {
         return s.target()
                 .filter(node -> node.isolated() && isForgotten(s.view(), node) && removed(s) && !gaveNewId(s))
                 .flatMap(node -> run(node, Standing.REMOVED));
@@ -76,7 +76,7 @@ public record ChangesByOthers(
      * {@code CLUSTER REPLICATE}. The move has to be stored, because it can look like an automatic replica migration
      * once the pod has restarted.
      */
-    public static Optional<ServerRun> runMoved(Situation s) {
+    public static Optional<ObservedServerProcess> runMoved(Situation s) {
         return of(s).flatMap(changes -> s.target().filter(changes::isInOtherShard))
                 .flatMap(node -> run(node, Standing.MOVED));
     }
@@ -273,12 +273,12 @@ public record ChangesByOthers(
         return seenInThisRun(node).anyMatch(seen -> seen.node().equals(node.id()));
     }
 
-    private Stream<ServerRun> seenInThisRun(Member node) {
+    private Stream<ObservedServerProcess> seenInThisRun(Member node) {
         return node.report().stream()
                 .flatMap(now -> runs.stream().filter(seen -> seen.runId().equals(now.runId())));
     }
 
-    private static Optional<ServerRun> run(Member node, Standing standing) {
-        return node.report().map(report -> new ServerRun(report.id(), report.runId(), standing));
+    private static Optional<ObservedServerProcess> run(Member node, Standing standing) {
+        return node.report().map(report -> new ObservedServerProcess(report.id(), report.runId(), standing));
     }
 }

@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  */
 public record Recorded(String snapshot, Placement placement, List<Loan> loans, boolean thisActivation,
                        Optional<String> superseded, List<Transfer> transfers, List<NodeId> predecessors, boolean kept,
-                               Admission admission) {
+                               SnapshotUse admission) {
     public Recorded {
         loans = List.copyOf(loans);
         transfers = List.copyOf(transfers);
@@ -55,7 +55,7 @@ public record Recorded(String snapshot, Placement placement, List<Loan> loans, b
 
     /** A spare may have lost its disk in a maintenance of its own, which has joined its successor in its place. */
     private Loan asOf(Loan loan, ClusterView view) {
-        return new Loan(new RecordedNodes(placement, view).id(loan.spare()), loan.former(), loan.libraries(), loan.serves(),
+        return new Loan(new SnapshotNodeMatcher(placement, view).id(loan.spare()), loan.former(), loan.libraries(), loan.serves(),
                 loan.returning());
     }
 

@@ -16,7 +16,7 @@ import java.util.Optional;
  * @param replicaUntil when the node was last a replica in this maintenance, as was stored; now if it still was at the last observation
  */
 public record Request(String name, String uid, String podName, String reason, String now, String since, boolean overwriteSnapshot,
-                      Optional<Boolean> demoteNode, boolean evictHaReplica, boolean skipShardsRestore, Scope scope,
+                      Optional<Boolean> demoteNode, boolean evictHaReplica, boolean skipShardsRestore, MaintenanceScope scope,
                       Relief relief, Optional<Instant> replicaUntil) {
 
     /** When does another node take a replica's duty over? */
@@ -30,7 +30,7 @@ public record Request(String name, String uid, String podName, String reason, St
     }
 
     /** The same with another scope. */
-    public Request in(Scope other) {
+    public Request in(MaintenanceScope other) {
         return new Request(name, uid, podName, reason, now, since, overwriteSnapshot, demoteNode, evictHaReplica, skipShardsRestore, other,
                 relief, replicaUntil);
     }

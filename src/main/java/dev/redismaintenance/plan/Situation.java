@@ -33,10 +33,10 @@ import java.util.stream.Stream;
  * @param remembered what this process has learnt from earlier observations
  */
 public record Situation(ClusterView view, TargetNode subject, OtherOperations others, Permissions rights, SlotsSeen slots,
-        Optional<Recorded> recorded, Remembered remembered) {
+        Optional<Recorded> recorded, RememberedFacts remembered) {
     /** For telling why nothing could be looked at. */
     public static final Situation NOTHING_SEEN = new Situation(new ClusterView(Map.of(), List.of(), List.of()), TargetNode.NOBODY, OtherOperations.NONE,
-            Permissions.ALL, SlotsSeen.NOTHING, Optional.empty(), Remembered.NOTHING);
+            Permissions.ALL, SlotsSeen.NOTHING, Optional.empty(), RememberedFacts.NOTHING);
 
     public Optional<PodFacts> pod() {
         return subject.pod();
@@ -52,12 +52,12 @@ public record Situation(ClusterView view, TargetNode subject, OtherOperations ot
 
     /** Returns whether the pod has left the worker of its maintenance. */
     public boolean hasLeft() {
-        return subject.presence() != Presence.HERE;
+        return subject.presence() != PodWorkerPresence.HERE;
     }
 
     /** Returns whether the pod is an ordinary node for now. It does not go home while another pod of its cluster is to leave. */
     public boolean servesElsewhere() {
-        return subject.presence() == Presence.AWAY || (hasLeft() && goesBeforeReturn().isPresent());
+        return subject.presence() == PodWorkerPresence.AWAY || (hasLeft() && goesBeforeReturn().isPresent());
     }
 
     /** Returns a request that the pod's way home waits for: it has taken this pod out again, restores it, or its own pod is to leave. */
@@ -166,7 +166,7 @@ public record Situation(ClusterView view, TargetNode subject, OtherOperations ot
     }
 
     /** Returns this situation with other remembered facts. */
-    public Situation with(Remembered other) {
+    public Situation with(RememberedFacts other) {
         return new Situation(view, subject, others, rights, slots, recorded, other);
     }
 

@@ -22,7 +22,7 @@ public record TargetNode(
         Optional<NodeId> node,
         Optional<Trouble> trouble,
         Optional<String> machine,
-        Presence presence,
+        PodWorkerPresence presence,
         boolean recordedByOthers,
         StoppedPods stopped,
         boolean movesFirst) {
@@ -31,7 +31,7 @@ public record TargetNode(
 
     public TargetNode(
             Optional<PodFacts> pod, Optional<NodeId> node, Optional<Trouble> trouble, Optional<String> machine) {
-        this(pod, node, trouble, machine, Presence.HERE, false, StoppedPods.NONE, false);
+        this(pod, node, trouble, machine, PodWorkerPresence.HERE, false, StoppedPods.NONE, false);
     }
 
     /** Returns a copy with another pod, or with newer facts about the same pod. */

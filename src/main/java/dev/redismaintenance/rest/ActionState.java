@@ -5,7 +5,7 @@ import dev.redismaintenance.api.ConditionStatus;
 import dev.redismaintenance.api.ConditionType;
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.operator.resource.ConditionList;
-import dev.redismaintenance.operator.resource.Reported;
+import dev.redismaintenance.operator.resource.ReportedStatus;
 import dev.redismaintenance.plan.Reason;
 import java.util.Optional;
 import java.util.Set;
@@ -27,7 +27,7 @@ enum ActionState {
      */
     static ActionState of(NodeMaintenance m) {
         Optional<Condition> ready =
-                Reported.answered(m) ? ConditionList.find(m, ConditionType.Ready) : Optional.empty();
+                ReportedStatus.answered(m) ? ConditionList.find(m, ConditionType.Ready) : Optional.empty();
         if (ready.isEmpty()) {
             return queued;
         }
@@ -36,10 +36,11 @@ enum ActionState {
         }
         // HeldByOthers counts as failed, because the action cannot complete until somebody ends the other maintenance
         // of the node.
-        if (Reported.is(m, ConditionType.Stalled) || ready.get().getReason().equals(Reason.HeldByOthers.name())) {
+        if (ReportedStatus.is(m, ConditionType.Stalled)
+                || ready.get().getReason().equals(Reason.HeldByOthers.name())) {
             return failed;
         }
-        return QUEUED.contains(ready.get().getReason()) && !Reported.closed(m) ? queued : running;
+        return QUEUED.contains(ready.get().getReason()) && !ReportedStatus.closed(m) ? queued : running;
     }
 
     boolean ended() {

@@ -3,8 +3,8 @@ package dev.redismaintenance.rest;
 import dev.redismaintenance.api.ConditionType;
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.operator.resource.Children;
-import dev.redismaintenance.operator.resource.Intent;
-import dev.redismaintenance.operator.resource.Reported;
+import dev.redismaintenance.operator.resource.MaintenanceIntent;
+import dev.redismaintenance.operator.resource.ReportedStatus;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -40,7 +40,9 @@ record Node(
                 .findFirst()
                 .map(m -> Children.owner(m, all).orElse(m).getMetadata().getName());
         Optional<String> stalledEnd = ofPod.stream()
-                .filter(m -> !Intent.wants(m) && Reported.answered(m) && Reported.is(m, ConditionType.Stalled))
+                .filter(m -> !MaintenanceIntent.wants(m)
+                        && ReportedStatus.answered(m)
+                        && ReportedStatus.is(m, ConditionType.Stalled))
                 .map(m -> m.getMetadata().getName())
                 .filter(name -> !name.equals(resourceName(pod)))
                 .findFirst();
@@ -48,7 +50,7 @@ record Node(
     }
 
     /** Returns the node that the path names. Its pod must exist or have a NodeMaintenance. */
-    static Node fromPath(Call call) throws RestException {
+    static Node fromPath(RestRequest call) throws RestException {
         // This list comes first, because it is also the check that the caller may learn anything about the node.
         List<NodeMaintenance> all = call.client().maintenances();
         RestException unknown =

@@ -1,7 +1,7 @@
 package dev.redismaintenance.rest;
 
+import dev.redismaintenance.https.ReloadableKeyManager;
 import dev.redismaintenance.https.ServerCertificate;
-import dev.redismaintenance.https.ServerKeys;
 import dev.redismaintenance.kubernetes.ExtraMetadata;
 import dev.redismaintenance.log.FailureText;
 import dev.redismaintenance.operator.observe.ClusterOverview;
@@ -52,7 +52,7 @@ public final class RestServer implements AutoCloseable {
     private final long certificateTimer;
     private final Map<HttpConnection, RequestDeadline> connections = new ConcurrentHashMap<>();
     private final ExecutorService workers = workers();
-    private final ServerKeys keys = new ServerKeys();
+    private final ReloadableKeyManager keys = new ReloadableKeyManager();
     private volatile Optional<ServerCertificate> served = Optional.empty();
 
     /**
@@ -74,8 +74,8 @@ public final class RestServer implements AutoCloseable {
             Vertx vertx, Config kubernetes, ClusterOverview overview, Settings settings, ExtraMetadata extra) {
         this(
                 vertx,
-                new Api(
-                        new LabellingApiServer(new HttpApiServer(kubernetes), extra),
+                new RestRoutes(
+                        new LabellingKubernetesApi(new HttpKubernetesApiAsCaller(kubernetes), extra),
                         cluster -> overview.look(
                                 cluster.namespace(),
                                 pod -> cluster.uid(pod.name()).isPresent()),
@@ -84,7 +84,7 @@ public final class RestServer implements AutoCloseable {
                 settings);
     }
 
-    RestServer(Vertx vertx, Api api, Settings settings) {
+    RestServer(Vertx vertx, RestRoutes api, Settings settings) {
         this.vertx = vertx;
         this.directory = settings.certificate();
         try {
@@ -143,7 +143,7 @@ public final class RestServer implements AutoCloseable {
         }
     }
 
-    private Router router(Api api) {
+    private Router router(RestRoutes api) {
         Router router = Router.router(vertx);
         // The argument false turns file uploads off, because the container is read-only.
         router.route().handler(BodyHandler.create(false).setBodyLimit(MAX_BODY_BYTES));
@@ -171,7 +171,7 @@ public final class RestServer implements AutoCloseable {
         Optional.ofNullable(connections.get(request.connection())).ifPresent(deadline -> {
             deadline.start();
             request.end().onComplete(whole -> deadline.received());
-            request.response().bodyEndHandler(sent -> deadline.answered(Api.provesLogin(request)));
+            request.response().bodyEndHandler(sent -> deadline.answered(RestRoutes.provesLogin(request)));
         });
         // Every body is JSON, but curl -d sends a form content type, which BodyHandler would decode.
         // The server has already answered Expect, and BodyHandler would answer it again.

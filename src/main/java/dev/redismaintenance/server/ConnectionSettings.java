@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  * @param recipient the pod in whose spec the password was found; empty for a configured one, which is for the whole cluster
  */
 public record ConnectionSettings(Optional<String> user, Optional<String> password, Optional<Tls> tls, Optional<String> source,
-        Optional<PasswordRecipient> recipient) {
+        Optional<LoginAddressCheck> recipient) {
     public static final ConnectionSettings PLAIN = new ConnectionSettings(Optional.empty(), Optional.empty(), Optional.empty());
 
     public ConnectionSettings(Optional<String> user, Optional<String> password, Optional<Tls> tls) {
@@ -28,7 +28,7 @@ public record ConnectionSettings(Optional<String> user, Optional<String> passwor
      * @param recipient  the pod in whose spec the files were found; empty for configured ones
      */
     public record Tls(Optional<String> caPem, Optional<String> certPem, Optional<String> keyPem, Optional<String> serverName,
-            Optional<PasswordRecipient> recipient) {
+            Optional<LoginAddressCheck> recipient) {
         /** Trusts the public authorities, and has no client certificate. */
         public static final Tls PUBLIC = new Tls(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
 
@@ -36,7 +36,7 @@ public record ConnectionSettings(Optional<String> user, Optional<String> passwor
             this(caPem, certPem, keyPem, serverName, Optional.empty());
         }
 
-        public Tls onlyFor(PasswordRecipient pod) {
+        public Tls onlyFor(LoginAddressCheck pod) {
             return new Tls(caPem, certPem, keyPem, serverName, Optional.of(pod));
         }
 

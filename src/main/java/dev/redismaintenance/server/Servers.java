@@ -4,7 +4,7 @@ import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.client.ClientConnection;
 import dev.redismaintenance.cluster.node.NodeReport;
 import dev.redismaintenance.cluster.node.NodeRow;
-import dev.redismaintenance.cluster.node.Usage;
+import dev.redismaintenance.cluster.node.UserAndModuleUsage;
 import java.util.List;
 
 /**
@@ -37,7 +37,7 @@ public interface Servers {
     Denied denied(Endpoint server) throws ServerException;
 
     /** Returns those of the users and modules that clients use. It lists all clients if a user is asked about, which can take a while. */
-    Usage usage(Endpoint server, Usage asked) throws ServerException;
+    UserAndModuleUsage usage(Endpoint server, UserAndModuleUsage asked) throws ServerException;
 
     /** Lists connections with {@code CLIENT LIST}. The server serves nobody else while it formats the lines. */
     List<ClientConnection> clients(Endpoint server, ClientFilter filter) throws ServerException;

@@ -4,7 +4,7 @@ import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.slots.Transfer;
 import dev.redismaintenance.cluster.view.Loan;
 import dev.redismaintenance.cluster.view.Placement;
-import dev.redismaintenance.cluster.view.PodRecord;
+import dev.redismaintenance.cluster.view.SnapshotRequestList;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -22,7 +22,7 @@ import java.util.Optional;
  * @param problem   what is wrong with it, when it cannot be read
  */
 public record Snapshot(String name, Optional<String> kind, String podLabel, String nodeLabel, Optional<Placement> placement, List<Loan> loans,
-                       List<Transfer> transfers, List<NodeId> predecessors, PodRecord record,
+                       List<Transfer> transfers, List<NodeId> predecessors, SnapshotRequestList record,
                        Optional<String> problem) {
     /** The kind of one that was recorded ahead. */
     static final String REQUESTED = "requested";
@@ -56,9 +56,9 @@ public record Snapshot(String name, Optional<String> kind, String podLabel, Stri
     }
 
     /** Returns the stored requests, or else the one that took the snapshot. A copy that a person made under another name has none. */
-    public List<PodRecord.Entry> requests() {
+    public List<SnapshotRequestList.Entry> requests() {
         return placement.filter(p -> name(p.podName(), p.activation()).equals(name))
-                .map(p -> record.requests().isEmpty() ? List.of(PodRecord.Entry.on(p.activation(), p.machine())) : record.requests())
+                .map(p -> record.requests().isEmpty() ? List.of(SnapshotRequestList.Entry.on(p.activation(), p.machine())) : record.requests())
                 .orElse(List.of());
     }
 

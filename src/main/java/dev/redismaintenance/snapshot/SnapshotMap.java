@@ -4,7 +4,7 @@ import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.slots.Transfer;
 import dev.redismaintenance.cluster.view.Loan;
 import dev.redismaintenance.cluster.view.Placement;
-import dev.redismaintenance.cluster.view.PodRecord;
+import dev.redismaintenance.cluster.view.SnapshotRequestList;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
 import java.util.Arrays;
@@ -29,7 +29,7 @@ public final class SnapshotMap {
     public static final String TRANSFERS = "redis-maintenance.dev/slots-to";
     /** Ids that the node came back with, each time that it had lost its disk; the last is the one it has now. */
     public static final String SUCCESSORS = "redis-maintenance.dev/successors";
-    /** The {@link PodRecord}. */
+    /** The {@link SnapshotRequestList}. */
     public static final String REQUESTS = "redis-maintenance.dev/requests";
 
     static final String KEY = "snapshot.yaml";
@@ -58,7 +58,7 @@ public final class SnapshotMap {
         List<NodeId> ids = Stream.concat(snapshot.predecessors().stream(), Stream.of(placement.node())).toList();
         Map<String, String> annotations = new TreeMap<>(Map.of(LOANS, LoansText.write(snapshot.loans()),
                 TRANSFERS, TransfersText.write(snapshot.transfers()), SUCCESSORS, successors(ids.subList(1, ids.size())),
-                REQUESTS, PodRecordText.write(snapshot.record())));
+                REQUESTS, SnapshotRequestListText.write(snapshot.record())));
         annotations.values().removeIf(String::isEmpty);
         ConfigMap map = of(namespace, snapshot.name(), MAINTENANCE, placement.succeededBy(ids.get(0)));
         map.getMetadata().setAnnotations(annotations);
@@ -83,11 +83,11 @@ public final class SnapshotMap {
             List<Loan> loans = LoansText.read(annotation(map, LOANS));
             List<Transfer> transfers = TransfersText.read(placement.node(), annotation(map, TRANSFERS));
             Snapshot taken = new Snapshot(name, kind, pod, node, Optional.of(placement), loans, transfers, List.of(),
-                    PodRecordText.read(annotation(map, REQUESTS)), Optional.empty());
+                    SnapshotRequestListText.read(annotation(map, REQUESTS)), Optional.empty());
             return Arrays.stream(annotation(map, SUCCESSORS).split(",")).filter(id -> !id.isBlank()).map(id -> successor(id.strip()))
                     .reduce(taken, Snapshot::succeededBy, (a, b) -> b);
         } catch (UnreadableSnapshot e) {
-            return new Snapshot(name, kind, pod, node, Optional.empty(), List.of(), List.of(), List.of(), PodRecord.NONE,
+            return new Snapshot(name, kind, pod, node, Optional.empty(), List.of(), List.of(), List.of(), SnapshotRequestList.NONE,
                     Optional.of(e.getMessage()));
         }
     }

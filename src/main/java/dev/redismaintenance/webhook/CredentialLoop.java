@@ -25,7 +25,7 @@ final class CredentialLoop {
     private static final int MAX_WRITES = 8;
 
     private final WebhookSettings settings;
-    private final WebhookObjects objects;
+    private final WebhookCredentialStore objects;
     private final Server server;
     private final Clock clock;
     private final CredentialPlanner planner;
@@ -35,7 +35,7 @@ final class CredentialLoop {
      * The entries of the configuration at the last read, if they matched {@link #served}. The value is empty after a
      * problem and during a renewal, which makes the next run read the objects again.
      */
-    private Optional<List<Registration>> agreed = Optional.empty();
+    private Optional<List<WebhookRegistration>> agreed = Optional.empty();
 
     /** The part of the HTTPS server that the loop controls. */
     interface Server {
@@ -44,7 +44,7 @@ final class CredentialLoop {
         void present(ServerCertificate certificate) throws WebhookProblem;
     }
 
-    CredentialLoop(WebhookSettings settings, WebhookObjects objects, Server server, Clock clock) {
+    CredentialLoop(WebhookSettings settings, WebhookCredentialStore objects, Server server, Clock clock) {
         this.settings = settings;
         this.objects = objects;
         this.server = server;
@@ -74,7 +74,7 @@ final class CredentialLoop {
         for (int writes = 0; writes < MAX_WRITES; writes++) {
             // The configuration is read before the Secret. If another pod meanwhile updates the configuration from a
             // newer Secret, this pod's write of the outdated values fails with a conflict.
-            List<Registration> registered = objects.registrations();
+            List<WebhookRegistration> registered = objects.registrations();
             Credentials stored = read(registered);
             Instant now = clock.instant();
             if (planner.usable(stored.current(), now)) {
@@ -98,7 +98,7 @@ final class CredentialLoop {
      * Reads the credentials from the Secret. If that fails, the token in the configuration is still replaced on time,
      * with the key that this pod has in memory. Otherwise the token would expire.
      */
-    private Credentials read(List<Registration> registered) throws WebhookProblem {
+    private Credentials read(List<WebhookRegistration> registered) throws WebhookProblem {
         try {
             return objects.credentials();
         } catch (WebhookProblem problem) {
@@ -125,7 +125,7 @@ final class CredentialLoop {
         }
     }
 
-    private void serveMounted(List<Registration> registered, Instant now) throws WebhookProblem {
+    private void serveMounted(List<WebhookRegistration> registered, Instant now) throws WebhookProblem {
         if (mounted.isEmpty()) {
             return;
         }

@@ -48,7 +48,7 @@ final class CredentialPlanner {
     }
 
     /** @param served the credentials that this pod's server currently uses */
-    Optional<Step> next(Credentials stored, Credentials served, List<Registration> registered, Instant now) {
+    Optional<Step> next(Credentials stored, Credentials served, List<WebhookRegistration> registered, Instant now) {
         if (!usable(stored.current(), now)) {
             // If somebody has emptied the Secret, an ordinary renewal starts from the credential that this pod serves.
             // So no call fails meanwhile, and the old keys are still revoked at the end.
@@ -65,7 +65,7 @@ final class CredentialPlanner {
      * Returns the write that makes the configuration match the credentials, or empty if it already matches. The
      * credentials must include a current credential.
      */
-    Optional<Step> register(Credentials credentials, List<Registration> registered, Instant now) {
+    Optional<Step> register(Credentials credentials, List<WebhookRegistration> registered, Instant now) {
         TokenKey key = credentials.current().orElseThrow().tokenKey();
         String path = key.path(now, settings.timing().tokenPeriod());
         // A pod whose clock is ahead may already have written the token of the next period. That token is kept, because

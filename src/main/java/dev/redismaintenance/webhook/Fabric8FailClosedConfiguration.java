@@ -31,12 +31,12 @@ final class Fabric8FailClosedConfiguration implements FailClosedConfiguration, A
         this.settings = settings;
         this.firstName = "The ValidatingWebhookConfiguration " + settings.configuration();
         this.secondName = "The ValidatingWebhookConfiguration " + settings.failClosedConfiguration();
-        KubernetesClient once = WebhookCalls.withoutRetries(client);
+        KubernetesClient once = WebhookObjectCalls.withoutRetries(client);
         Duration pause = settings.timing().tokenPeriod();
         this.watches = List.of(
-                new ObjectWatch<>(firstName, WebhookCalls.configuration(once, settings.configuration()), pause),
+                new ObjectWatch<>(firstName, WebhookObjectCalls.configuration(once, settings.configuration()), pause),
                 new ObjectWatch<>(
-                        secondName, WebhookCalls.configuration(once, settings.failClosedConfiguration()), pause));
+                        secondName, WebhookObjectCalls.configuration(once, settings.failClosedConfiguration()), pause));
     }
 
     /** Opens the watches that are not open. Only one thread may call this method. */
@@ -59,16 +59,16 @@ final class Fabric8FailClosedConfiguration implements FailClosedConfiguration, A
         if (last.isEmpty()) {
             // The fail-closed configuration is read before the main configuration. If another pod meanwhile copies a
             // newer entry, this pod's write of the outdated entry fails with a conflict.
-            GenericKubernetesResource second = WebhookCalls.require(
-                    secondName, WebhookCalls.configuration(client, settings.failClosedConfiguration()));
-            Optional<JsonNode> first = WebhookCalls.get(
-                            firstName, WebhookCalls.configuration(client, settings.configuration()))
+            GenericKubernetesResource second = WebhookObjectCalls.require(
+                    secondName, WebhookObjectCalls.configuration(client, settings.failClosedConfiguration()));
+            Optional<JsonNode> first = WebhookObjectCalls.get(
+                            firstName, WebhookObjectCalls.configuration(client, settings.configuration()))
                     .flatMap(found -> StreamSupport.stream(
-                                    WebhookCalls.webhooks(client, found).spliterator(), false)
-                            .filter(entry -> WebhookCalls.callsOperator(entry, settings))
+                                    WebhookObjectCalls.webhooks(client, found).spliterator(), false)
+                            .filter(entry -> WebhookObjectCalls.callsOperator(entry, settings))
                             .findFirst());
             last = Optional.of(new Stored(
-                    second.getMetadata().getResourceVersion(), WebhookCalls.webhooks(client, second), first));
+                    second.getMetadata().getResourceVersion(), WebhookObjectCalls.webhooks(client, second), first));
         }
         return last.orElseThrow();
     }
@@ -79,10 +79,10 @@ final class Fabric8FailClosedConfiguration implements FailClosedConfiguration, A
         patch.putObject("metadata").put("resourceVersion", read.version());
         patch.set("webhooks", entries.isEmpty() ? patch.nullNode() : entries);
         try {
-            return WebhookCalls.write(
+            return WebhookObjectCalls.write(
                     secondName,
                     "patch",
-                    () -> WebhookCalls.configuration(client, settings.failClosedConfiguration())
+                    () -> WebhookObjectCalls.configuration(client, settings.failClosedConfiguration())
                             .patch(PatchContext.of(PatchType.JSON_MERGE), patch.toString()));
         } finally {
             forget();

@@ -28,7 +28,7 @@ public final class Webhook implements AutoCloseable {
     private static final long URGENT_MILLIS = 200;
 
     private final WebhookServer server;
-    private final Fabric8WebhookObjects objects;
+    private final Fabric8WebhookCredentialStore objects;
     private final CredentialLoop loop;
     private final Fabric8FailClosedConfiguration second;
     private final FailClosedLoop failClosed;
@@ -62,8 +62,9 @@ public final class Webhook implements AutoCloseable {
             Consumer<Outcome> answered,
             FailClosedWorkloads workloads) {
         Clock clock = Clock.systemUTC();
-        this.server = new WebhookServer(settings, new Reviewer(policy, settings.namespace()), answered, clock);
-        this.objects = new Fabric8WebhookObjects(client, settings);
+        this.server =
+                new WebhookServer(settings, new AdmissionReviewHandler(policy, settings.namespace()), answered, clock);
+        this.objects = new Fabric8WebhookCredentialStore(client, settings);
         this.loop = new CredentialLoop(settings, objects, server, clock);
         this.second = new Fabric8FailClosedConfiguration(client, settings);
         this.failClosed = new FailClosedLoop(second, workloads);
@@ -124,7 +125,8 @@ public final class Webhook implements AutoCloseable {
      * method runs less often and reports the problem, so a lasting problem causes few requests.
      */
     private void addUrgent() {
-        if (failClosedWorks && attempt(FAIL_CLOSED_SUBJECT, failClosed::addUrgent).isPresent()) {
+        if (failClosedWorks
+                && attempt(FAIL_CLOSED_SUBJECT, failClosed::addUrgent).isPresent()) {
             failClosedWorks = false;
         }
     }

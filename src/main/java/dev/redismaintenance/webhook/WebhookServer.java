@@ -1,7 +1,7 @@
 package dev.redismaintenance.webhook;
 
+import dev.redismaintenance.https.ReloadableKeyManager;
 import dev.redismaintenance.https.ServerCertificate;
-import dev.redismaintenance.https.ServerKeys;
 import dev.redismaintenance.log.FailureText;
 import dev.redismaintenance.metrics.Outcome;
 import io.vertx.core.Future;
@@ -50,7 +50,7 @@ final class WebhookServer implements CredentialLoop.Server, AutoCloseable {
     private static final Pattern TIMEOUT = Pattern.compile("timeout=(\\d{1,2})s");
 
     private final WebhookSettings settings;
-    private final Reviewer reviewer;
+    private final AdmissionReviewHandler reviewer;
     private final Consumer<Outcome> answered;
     private final Clock clock;
     /**
@@ -65,9 +65,9 @@ final class WebhookServer implements CredentialLoop.Server, AutoCloseable {
             .setFileSystemOptions(
                     new FileSystemOptions().setClassPathResolvingEnabled(false).setFileCachingEnabled(false)));
 
-    private final Connections connections;
+    private final ConnectionLimiter connections;
     private final Duration longestCall;
-    private final ServerKeys keys = new ServerKeys();
+    private final ReloadableKeyManager keys = new ReloadableKeyManager();
     private volatile Credentials credentials = Credentials.NONE;
     private volatile Optional<HttpServer> server = Optional.empty();
     private volatile boolean leaving;
@@ -78,12 +78,17 @@ final class WebhookServer implements CredentialLoop.Server, AutoCloseable {
 
     record Limits(int unverifiedConnections, Duration longestCall) {}
 
-    WebhookServer(WebhookSettings settings, Reviewer reviewer, Consumer<Outcome> answered, Clock clock) {
-        this(settings, reviewer, answered, clock, new Limits(Connections.UNVERIFIED_LIMIT, LONGEST_CALL));
+    WebhookServer(WebhookSettings settings, AdmissionReviewHandler reviewer, Consumer<Outcome> answered, Clock clock) {
+        this(settings, reviewer, answered, clock, new Limits(ConnectionLimiter.UNVERIFIED_LIMIT, LONGEST_CALL));
     }
 
-    WebhookServer(WebhookSettings settings, Reviewer reviewer, Consumer<Outcome> answered, Clock clock, Limits limits) {
-        this.connections = new Connections(vertx, limits.unverifiedConnections());
+    WebhookServer(
+            WebhookSettings settings,
+            AdmissionReviewHandler reviewer,
+            Consumer<Outcome> answered,
+            Clock clock,
+            Limits limits) {
+        this.connections = new ConnectionLimiter(vertx, limits.unverifiedConnections());
         this.longestCall = limits.longestCall();
         this.settings = settings;
         this.reviewer = reviewer;
@@ -167,11 +172,15 @@ final class WebhookServer implements CredentialLoop.Server, AutoCloseable {
             // The path is not logged, because it may be a token that another operator pod accepts.
             warn("the webhook refused a request without a valid token from " + request.remoteAddress());
             String message = "Only the API server may call this webhook. The path holds no valid token.";
-            send(request, Answer.error(Outcome.Unauthorized, HttpURLConnection.HTTP_FORBIDDEN, message), false);
+            send(
+                    request,
+                    WebhookHttpResponse.error(Outcome.Unauthorized, HttpURLConnection.HTTP_FORBIDDEN, message),
+                    false);
         } else if (!request.method().equals(HttpMethod.POST)) {
             send(
                     request,
-                    Answer.error(Outcome.Malformed, HttpURLConnection.HTTP_BAD_METHOD, "The method must be POST."),
+                    WebhookHttpResponse.error(
+                            Outcome.Malformed, HttpURLConnection.HTTP_BAD_METHOD, "The method must be POST."),
                     false);
         } else {
             connections.callBegan(request.connection());
@@ -207,19 +216,25 @@ final class WebhookServer implements CredentialLoop.Server, AutoCloseable {
         }
         if (body.length() + chunk.length() > MAX_BODY_BYTES) {
             String message = "A request has at most " + MAX_BODY_BYTES + " bytes.";
-            send(request, Answer.error(Outcome.Malformed, HttpURLConnection.HTTP_ENTITY_TOO_LARGE, message), false);
+            send(
+                    request,
+                    WebhookHttpResponse.error(Outcome.Malformed, HttpURLConnection.HTTP_ENTITY_TOO_LARGE, message),
+                    false);
         } else if (bufferedBytes + chunk.length() > MAX_BUFFERED_BYTES) {
             String message = "The webhook receives too many large requests at a time. Try again.";
             // The API server repeats the call within its timeout only with this header.
             request.response().putHeader("Retry-After", "1");
-            send(request, Answer.error(Outcome.Failed, HttpURLConnection.HTTP_UNAVAILABLE, message), false);
+            send(
+                    request,
+                    WebhookHttpResponse.error(Outcome.Failed, HttpURLConnection.HTTP_UNAVAILABLE, message),
+                    false);
         } else {
             bufferedBytes += chunk.length();
             body.appendBuffer(chunk);
         }
     }
 
-    private void send(HttpServerRequest request, Answer answer, boolean keepOpen) {
+    private void send(HttpServerRequest request, WebhookHttpResponse answer, boolean keepOpen) {
         if (!warmingUp) {
             answered.accept(answer.outcome());
         }

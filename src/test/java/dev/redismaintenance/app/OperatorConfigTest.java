@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.redismaintenance.operator.drains.DrainSettings.Trigger;
-import dev.redismaintenance.operator.drains.FailClosed;
+import dev.redismaintenance.operator.drains.FailClosedMode;
 import dev.redismaintenance.operator.loop.OperatorSettings;
 import dev.redismaintenance.webhook.WebhookSettings;
 import dev.redismaintenance.webhook.WebhookSettings.Timing;
@@ -141,8 +141,8 @@ class OperatorConfigTest {
                 .webhook();
         assertTrue(changed.enabled());
         assertEquals(30, changed.requestSeconds());
-        assertEquals(FailClosed.Protected, changed.failClosed());
-        assertEquals(FailClosed.Held, read(Map.of()).webhook().failClosed());
+        assertEquals(FailClosedMode.Protected, changed.failClosed());
+        assertEquals(FailClosedMode.Held, read(Map.of()).webhook().failClosed());
         assertEquals(Duration.ofSeconds(9), changed.shutdownDelay());
     }
 

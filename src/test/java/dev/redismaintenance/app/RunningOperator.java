@@ -2,26 +2,26 @@ package dev.redismaintenance.app;
 
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.kubernetes.Kubernetes;
-import dev.redismaintenance.kubernetes.client.DrainSource;
+import dev.redismaintenance.kubernetes.client.InformerPodsAndWorkers;
 import dev.redismaintenance.kubernetes.client.Fabric8Kubernetes;
 import dev.redismaintenance.kubernetes.watch.Informers;
-import dev.redismaintenance.operator.drains.AdmissionChecks;
-import dev.redismaintenance.operator.drains.AutomaticDrains;
+import dev.redismaintenance.operator.drains.AdmissionCheckRunner;
+import dev.redismaintenance.operator.drains.DrainCheckScheduler;
 import dev.redismaintenance.operator.drains.DisruptionPolicy;
-import dev.redismaintenance.operator.drains.DrainLoop;
+import dev.redismaintenance.operator.drains.AutomaticMaintenanceReconciler;
 import dev.redismaintenance.operator.drains.DrainSettings;
-import dev.redismaintenance.operator.drains.LeaveRequestRecorder;
-import dev.redismaintenance.operator.drains.PodProtection;
+import dev.redismaintenance.operator.drains.StopRequestRecorder;
+import dev.redismaintenance.operator.drains.EvictionAndUpdatePolicy;
 import dev.redismaintenance.operator.loop.DrainPreview;
 import dev.redismaintenance.operator.loop.MaintenanceLoop;
 import dev.redismaintenance.operator.loop.OperatorSettings;
 import dev.redismaintenance.operator.loop.Pace;
 import dev.redismaintenance.operator.sdk.InServiceKeeper;
-import dev.redismaintenance.operator.sdk.InformerSource;
+import dev.redismaintenance.operator.sdk.InformerLifecycleEventSource;
 import dev.redismaintenance.operator.sdk.MissingPermissions;
 import dev.redismaintenance.operator.sdk.NodeMaintenanceReconciler;
 import dev.redismaintenance.operator.sdk.OperatorMetrics;
-import dev.redismaintenance.operator.sdk.PassRunner;
+import dev.redismaintenance.operator.sdk.PassQueueRunner;
 import dev.redismaintenance.operator.sdk.SdkMetrics;
 import dev.redismaintenance.operator.underway.NamespaceLease;
 import dev.redismaintenance.plan.Decision;
@@ -93,8 +93,8 @@ public final class RunningOperator implements AutoCloseable {
                 .withMetrics(new SdkMetrics(metrics, missing, loop::gone))
                 .withReconciliationTerminationTimeout(Duration.ofSeconds(2)));
         InServiceKeeper keeper = new InServiceKeeper(kubernetes.apply(Fabric8Kubernetes.alwaysFresh(client, informers)));
-        InformerSource source = new InformerSource(informers, keeper);
-        PassRunner passes = new PassRunner(loop, client, metrics, missing, 8);
+        InformerLifecycleEventSource source = new InformerLifecycleEventSource(informers, keeper);
+        PassQueueRunner passes = new PassQueueRunner(loop, client, metrics, missing, 8);
         operator.register(new NodeMaintenanceReconciler(loop, passes, source, timer), c -> c.settingNamespace(namespace));
         operator.start();
     }
@@ -105,19 +105,19 @@ public final class RunningOperator implements AutoCloseable {
                 Duration.ofSeconds(15));
         DrainSettings settings = new DrainSettings(Set.of(DrainSettings.Trigger.values()), Duration.ofSeconds(5),
                 Optional.of(new DrainSettings.Webhook(Duration.ofMinutes(6), Set.of())));
-        DrainLoop drains = new DrainLoop(started.port, started.loop.memory(), settings, Clock.systemUTC());
-        AutomaticDrains checks = new AutomaticDrains(new DrainSource(started.informers), drains, started.loop.memory(), waiting -> { });
+        AutomaticMaintenanceReconciler drains = new AutomaticMaintenanceReconciler(started.port, started.loop.memory(), settings, Clock.systemUTC());
+        DrainCheckScheduler checks = new DrainCheckScheduler(new InformerPodsAndWorkers(started.informers), drains, started.loop.memory(), waiting -> { });
         started.timer.every(Duration.ofMillis(300), "the check for drains", checks::check);
         return started;
     }
 
     /** Returns what decides about the calls of the webhook. A test calls it in place of the API server. */
     public DisruptionPolicy webhook(KubernetesClient client) {
-        DrainSource source = new DrainSource(informers);
+        InformerPodsAndWorkers source = new InformerPodsAndWorkers(informers);
         Clock clock = Clock.systemUTC();
-        return new PodProtection(source, port, loop.memory(),
-                new LeaveRequestRecorder(port, source.freshWorkers(client), Runnable::run, clock), loop.releases()::objection,
-                new AdmissionChecks(Runnable::run, clock), clock);
+        return new EvictionAndUpdatePolicy(source, port, loop.memory(),
+                new StopRequestRecorder(port, source.freshWorkers(client), Runnable::run, clock), loop.releases()::objection,
+                new AdmissionCheckRunner(Runnable::run, clock), clock);
     }
 
     public DrainPreview preview() {

@@ -9,11 +9,11 @@ import dev.redismaintenance.cluster.node.Memory;
 import dev.redismaintenance.cluster.node.NodeReport;
 import dev.redismaintenance.cluster.node.NodeRow;
 import dev.redismaintenance.cluster.node.OptionalPermission;
-import dev.redismaintenance.cluster.node.Profile;
+import dev.redismaintenance.cluster.node.ServerProfile;
 import dev.redismaintenance.cluster.node.ReplicaLink;
 import dev.redismaintenance.cluster.node.Replication;
 import dev.redismaintenance.cluster.node.Setting;
-import dev.redismaintenance.cluster.node.Usage;
+import dev.redismaintenance.cluster.node.UserAndModuleUsage;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -45,13 +45,13 @@ final class Eyes {
                 node.flavour.way(), List.of(), node.persistence, profile(node));
     }
 
-    private static Profile profile(MemoryNode node) {
+    private static ServerProfile profile(MemoryNode node) {
         Set<OptionalPermission> denied = node.denied.isEmpty() ? Set.of()
                 : Stream.of(OptionalPermission.values()).filter(p -> node.denied.contains(p.right())).collect(Collectors.toSet());
-        return new Profile(Optional.of(node.users).filter(users -> !denied.contains(OptionalPermission.ACL_USERS)), node.modules,
+        return new ServerProfile(Optional.of(node.users).filter(users -> !denied.contains(OptionalPermission.ACL_USERS)), node.modules,
                 node.connections, node.data.isEmpty() ? 0 : 1, !node.settings.getOrDefault("masterauth", "").isEmpty(),
                 Optional.of(node.libraries).filter(all -> all.isEmpty() || !denied.contains(OptionalPermission.FUNCTION_LIST)), denied,
-                Usage.NONE, new ClientActivity(0, node.shardChannels(), 0, 0));
+                UserAndModuleUsage.NONE, new ClientActivity(0, node.shardChannels(), 0, 0));
     }
 
     private boolean stateOk(MemoryNode node) {

@@ -8,7 +8,7 @@ import dev.redismaintenance.cluster.node.NodeReport;
 import dev.redismaintenance.cluster.node.OptionalPermission;
 import dev.redismaintenance.cluster.node.Persistence;
 import dev.redismaintenance.cluster.node.Setting;
-import dev.redismaintenance.cluster.node.Usage;
+import dev.redismaintenance.cluster.node.UserAndModuleUsage;
 import dev.redismaintenance.cluster.slots.Inventory;
 import dev.redismaintenance.server.ClientFilter;
 import dev.redismaintenance.server.Denied;
@@ -122,9 +122,9 @@ public final class InMemoryCluster implements Servers {
     }
 
     @Override
-    public synchronized Usage usage(Endpoint server, Usage asked) throws ServerException {
+    public synchronized UserAndModuleUsage usage(Endpoint server, UserAndModuleUsage asked) throws ServerException {
         MemoryNode node = reach("usage", server);
-        return new Usage(asked.users().stream().filter(node.inUse::contains).collect(Collectors.toSet()),
+        return new UserAndModuleUsage(asked.users().stream().filter(node.inUse::contains).collect(Collectors.toSet()),
                 asked.modules().stream().filter(node.inUse::contains).collect(Collectors.toSet()));
     }
 

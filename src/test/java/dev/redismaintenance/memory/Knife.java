@@ -3,7 +3,7 @@ package dev.redismaintenance.memory;
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.client.ClientConnection;
 import dev.redismaintenance.cluster.node.NodeReport;
-import dev.redismaintenance.cluster.node.Usage;
+import dev.redismaintenance.cluster.node.UserAndModuleUsage;
 import dev.redismaintenance.server.ClientFilter;
 import dev.redismaintenance.server.Denied;
 import dev.redismaintenance.server.Endpoint;
@@ -32,7 +32,7 @@ public final class Knife implements Servers {
     }
 
     @Override
-    public Usage usage(Endpoint server, Usage asked) throws ServerException {
+    public UserAndModuleUsage usage(Endpoint server, UserAndModuleUsage asked) throws ServerException {
         return cut("usage " + server, () -> servers.usage(server, asked));
     }
 

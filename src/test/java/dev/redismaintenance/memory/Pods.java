@@ -3,7 +3,7 @@ package dev.redismaintenance.memory;
 import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.pod.DisruptionApproval;
 import dev.redismaintenance.cluster.pod.InServiceGate;
-import dev.redismaintenance.cluster.pod.LeaveRequest;
+import dev.redismaintenance.cluster.pod.StopRequest;
 import dev.redismaintenance.cluster.pod.Listening;
 import dev.redismaintenance.cluster.pod.Mark;
 import dev.redismaintenance.cluster.pod.PodFacts;
@@ -51,7 +51,7 @@ public final class Pods {
     private final Set<String> ignored = new TreeSet<>();
     private final Map<String, String> sets = new TreeMap<>();
     private final Set<String> astray = new TreeSet<>();
-    private final Map<String, LeaveRequest> requests = new TreeMap<>();
+    private final Map<String, StopRequest> requests = new TreeMap<>();
     private final Map<String, DisruptionApproval.Label> labels = new TreeMap<>();
     private final Map<String, Instant> admissions = new TreeMap<>();
     private final Map<String, String> revisions = new TreeMap<>();
@@ -191,7 +191,7 @@ public final class Pods {
         return plans.apply(statefulSet);
     }
 
-    public void request(String pod, Optional<LeaveRequest> request) {
+    public void request(String pod, Optional<StopRequest> request) {
         requests.compute(pod, (name, before) -> request.orElse(null));
     }
 

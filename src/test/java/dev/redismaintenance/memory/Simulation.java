@@ -11,7 +11,7 @@ import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.Loan;
 import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.cluster.view.Placement;
-import dev.redismaintenance.cluster.view.PodRecord;
+import dev.redismaintenance.cluster.view.SnapshotRequestList;
 import dev.redismaintenance.cluster.view.Position;
 import dev.redismaintenance.cluster.view.Probe;
 import dev.redismaintenance.cluster.view.ViewBuilder;
@@ -20,12 +20,12 @@ import dev.redismaintenance.gate.Overrides;
 import dev.redismaintenance.gate.Peer;
 import dev.redismaintenance.gate.Room;
 import dev.redismaintenance.operator.observe.RequestOrder;
-import dev.redismaintenance.plan.Admission;
+import dev.redismaintenance.plan.SnapshotUse;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Permissions;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Recorded;
-import dev.redismaintenance.plan.Remembered;
+import dev.redismaintenance.plan.RememberedFacts;
 import dev.redismaintenance.plan.Request;
 import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.SlotsSeen;
@@ -81,7 +81,7 @@ public final class Simulation {
 
         List<Transfer> guests() {
             return new dev.redismaintenance.snapshot.Snapshot(name, Optional.empty(), "", "", Optional.of(placement), loans, transfers,
-                    predecessors, PodRecord.NONE,
+                    predecessors, SnapshotRequestList.NONE,
                     Optional.empty())
                     .guests();
         }
@@ -255,7 +255,7 @@ public final class Simulation {
         SlotsSeen slots = new SlotsSeen(Optional.empty(), counted.getOrDefault(maintenance.pod(), Map.of()),
                 Optional.ofNullable(failed.remove(maintenance.pod())), left);
         return new Situation(view, subject, others, new Permissions(denied, Map.of(), Overrides.NONE, KeyLoss.NONE), slots,
-                snapshot.map(s -> recorded(s, maintenance)), Remembered.NOTHING);
+                snapshot.map(s -> recorded(s, maintenance)), RememberedFacts.NOTHING);
     }
 
     private List<Transfer> guests(Maintenance maintenance) {
@@ -311,10 +311,10 @@ public final class Simulation {
                 snapshot.predecessors(), false, admission(snapshot, maintenance));
     }
 
-    private Admission admission(Snapshot snapshot, Maintenance maintenance) {
+    private SnapshotUse admission(Snapshot snapshot, Maintenance maintenance) {
         boolean taker = snapshot.placement().activation().equals(maintenance.request().uid());
         Optional<String> worker = pods.find(maintenance.pod()).filter(pod -> !taker).flatMap(PodFacts::kubernetesNode);
-        return Admission.sole(worker.or(snapshot.placement()::machine));
+        return SnapshotUse.sole(worker.or(snapshot.placement()::machine));
     }
 
     /** Taken by this maintenance or another that asks for the same pod, or the one that the pod's mark or the resource's status names. */
@@ -333,7 +333,7 @@ public final class Simulation {
         boolean samePod = other.pod().equals(asking.pod());
         Optional<String> machine = begun ? Optional.ofNullable(snapshots.get(other.pod())).filter(s -> inUse(s, other))
                 .map(s -> s.placement().own()).flatMap(Position::kubernetesNode) : Optional.empty();
-        // as in PodRecords, a request does not join the snapshot of a pod that is restored
+        // as in LiveSnapshotIndex, a request does not join the snapshot of a pod that is restored
         boolean awaitsAdmission = samePod && !asking.wants() && !begun;
         return new Peer(other.name(), other.pod(), node(other.pod(), own), machine, RequestOrder.withPrecedence(Peer.Is.of(Map.of(
                 Peer.Is.WANTING, other.wants() && !awaitsAdmission,

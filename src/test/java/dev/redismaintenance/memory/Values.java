@@ -19,8 +19,8 @@ import dev.redismaintenance.cluster.slots.Transfer;
 import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.cluster.view.Placement;
 import dev.redismaintenance.cluster.view.Position;
+import dev.redismaintenance.plan.MaintenanceScope;
 import dev.redismaintenance.plan.Request;
-import dev.redismaintenance.plan.Scope;
 import dev.redismaintenance.server.Endpoint;
 import dev.redismaintenance.server.SlotWork;
 import java.util.List;
@@ -62,7 +62,7 @@ public final class Values {
                 demoteNode,
                 evictHaReplica,
                 skipShardsRestore,
-                Scope.MACHINE,
+                MaintenanceScope.MACHINE,
                 Request.Relief.ALWAYS,
                 Optional.empty());
     }

@@ -10,7 +10,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 
 /** An in-memory API server with three tokens: ADMIN may do everything, VIEWER may read, and STRANGER may do nothing. */
-final class FakeApiServer implements ApiServer {
+final class FakeApiServer implements KubernetesApiAsCaller {
     static final String ADMIN = "admin-token";
     static final String VIEWER = "viewer-token";
     static final String STRANGER = "stranger-token";

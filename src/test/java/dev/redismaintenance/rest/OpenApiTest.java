@@ -29,7 +29,7 @@ class OpenApiTest {
 
     @Test
     void the_description_has_every_endpoint_and_no_other() throws IOException {
-        JsonNode described = new ObjectMapper().readTree(Api.openApi()).path("paths");
+        JsonNode described = new ObjectMapper().readTree(RestRoutes.openApi()).path("paths");
         TreeSet<String> calls = new TreeSet<>();
         described
                 .properties()

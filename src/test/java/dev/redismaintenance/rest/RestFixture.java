@@ -42,7 +42,7 @@ final class RestFixture implements AutoCloseable {
     private final Pods pods = new Pods(topology, cluster);
     private final Vertx vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1));
     final FakeApiServer kubernetes;
-    private final Api api;
+    private final RestRoutes api;
     final RestServer server;
 
     /** @param certificate a directory that {@link KeyPairFiles} has filled */
@@ -53,7 +53,7 @@ final class RestFixture implements AutoCloseable {
     /** Serves other clusters, whose pods exist only in the API server. */
     RestFixture(Path certificate, String clusters, String... podNames) {
         kubernetes = new FakeApiServer(podNames);
-        api = new Api(
+        api = new RestRoutes(
                 kubernetes,
                 anyCluster -> overview(),
                 Cluster.parseAll(clusters),

@@ -23,7 +23,7 @@ class SchemathesisIT {
     void random_requests_get_no_server_error_and_answers_are_as_described(@TempDir Path files)
             throws IOException, InterruptedException {
         Path program = ToolCache.optional("rest-tools/bin/schemathesis", "rest-tools");
-        Path description = Files.writeString(files.resolve("openapi.json"), Api.openApi());
+        Path description = Files.writeString(files.resolve("openapi.json"), RestRoutes.openApi());
         Path log = Files.createDirectories(Path.of("target")).resolve("schemathesis.log");
         try (RestFixture rest = new RestFixture(KeyPairFiles.in(files))) {
             Process process = new ProcessBuilder(List.of(

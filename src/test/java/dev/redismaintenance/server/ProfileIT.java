@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.redismaintenance.cluster.SlotRanges;
 import dev.redismaintenance.cluster.node.NodeReport;
 import dev.redismaintenance.cluster.node.OptionalPermission;
-import dev.redismaintenance.cluster.node.Profile;
+import dev.redismaintenance.cluster.node.ServerProfile;
 import dev.redismaintenance.cluster.node.Setting;
-import dev.redismaintenance.cluster.node.Usage;
+import dev.redismaintenance.cluster.node.UserAndModuleUsage;
 import dev.redismaintenance.server.client.JedisServers;
 import dev.redismaintenance.server.client.JedisSlotWork;
 import java.util.EnumSet;
@@ -35,7 +35,7 @@ class ProfileIT {
                 + " end)";
     }
 
-    private Profile profile(LocalServer server) throws ServerException {
+    private ServerProfile profile(LocalServer server) throws ServerException {
         return servers.report(server.endpoint()).profile();
     }
 
@@ -67,7 +67,7 @@ class ProfileIT {
                     compared.stream().filter(report.settings()::containsKey).toList());
             assertEquals(
                     Set.of("shop"),
-                    servers.usage(server.endpoint(), new Usage(Set.of("shop", "idle"), Set.of()))
+                    servers.usage(server.endpoint(), new UserAndModuleUsage(Set.of("shop", "idle"), Set.of()))
                             .users());
 
             admin.functionLoad(library("mine", 1));
@@ -80,7 +80,7 @@ class ProfileIT {
                     "-function|list",
                     "-function|load",
                     "-bgsave");
-            Profile restricted = profile(server);
+            ServerProfile restricted = profile(server);
             assertEquals(EnumSet.complementOf(EnumSet.of(OptionalPermission.ACL_DRYRUN)), restricted.denied());
             assertTrue(restricted.users().isEmpty() && restricted.libraries().isEmpty() && restricted.hasLibraries());
             assertEquals(List.of(), admin.aclLog());
@@ -90,9 +90,9 @@ class ProfileIT {
     @Test
     void a_module_is_in_use_once_one_of_its_commands_has_run() throws Exception {
         try (ThreePrimaries cluster = new ThreePrimaries(Flavour.REDIS_88)) {
-            Usage asked = new Usage(Set.of(), Set.of("vectorset"));
+            UserAndModuleUsage asked = new UserAndModuleUsage(Set.of(), Set.of("vectorset"));
             assertTrue(profile(cluster.source).modules().contains("vectorset"));
-            assertEquals(Usage.NONE, servers.usage(cluster.source.endpoint(), asked));
+            assertEquals(UserAndModuleUsage.NONE, servers.usage(cluster.source.endpoint(), asked));
             cluster.tell(cluster.source, "VADD", ThreePrimaries.key(0, 0), "VALUES", "2", "1", "1", "point");
             assertEquals(asked, servers.usage(cluster.source.endpoint(), asked));
         }
@@ -110,7 +110,7 @@ class ProfileIT {
             cluster.tell(spare, "ACL", "SETUSER", "shop");
             String script = cluster.tell(spare, "SCRIPT", "LOAD", "return 7");
             Map<String, String> ofSource = profile(cluster.source).libraries().orElseThrow();
-            assertFalse(ofSource.containsValue(Profile.CODE_NOT_READ));
+            assertFalse(ofSource.containsValue(ServerProfile.CODE_NOT_READ));
 
             servers.replicate(spare.endpoint(), cluster.id(cluster.source));
             ThreePrimaries.eventually(

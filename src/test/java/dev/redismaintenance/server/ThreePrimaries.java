@@ -7,7 +7,7 @@ import dev.redismaintenance.cluster.slots.Inventory;
 import dev.redismaintenance.cluster.slots.Transfer;
 import dev.redismaintenance.memory.Values;
 import dev.redismaintenance.server.SlotWork.Order;
-import dev.redismaintenance.server.keybykey.ForeignKeys;
+import dev.redismaintenance.server.keybykey.UnownedSlotKeys;
 import dev.redismaintenance.server.reply.ClusterNodesText;
 import dev.redismaintenance.server.reply.Reply;
 import dev.redismaintenance.server.wire.Exchange;
@@ -123,7 +123,7 @@ public final class ThreePrimaries implements AutoCloseable {
     /** Keys that a primary has of the slots, whoever owns them. */
     public long held(LocalServer server, SlotRanges slots) throws ServerException {
         try (Line line = new Exchange(Duration.ofSeconds(2), Duration.ofSeconds(20)).open(server.endpoint(settings))) {
-            return ForeignKeys.at(line).count(slots).values().stream().mapToLong(Long::longValue).sum();
+            return UnownedSlotKeys.at(line).count(slots).values().stream().mapToLong(Long::longValue).sum();
         }
     }
 

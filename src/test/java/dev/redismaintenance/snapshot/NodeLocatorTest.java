@@ -14,8 +14,8 @@ import dev.redismaintenance.cluster.pod.Mark;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.pod.Reach;
 import dev.redismaintenance.cluster.view.Placement;
-import dev.redismaintenance.cluster.view.PodRecord;
 import dev.redismaintenance.cluster.view.Position;
+import dev.redismaintenance.cluster.view.SnapshotRequestList;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -139,7 +139,7 @@ class NodeLocatorTest {
                 List.of(),
                 List.of(),
                 List.of(),
-                PodRecord.NONE,
+                SnapshotRequestList.NONE,
                 Optional.empty());
     }
 

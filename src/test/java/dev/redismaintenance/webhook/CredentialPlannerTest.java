@@ -30,16 +30,16 @@ class CredentialPlannerTest {
     private static final WebhookSettings SETTINGS =
             new WebhookSettings("home", "configuration", "service", "secret", Optional.empty(), "127.0.0.1", 0, TIMING);
     private static final CredentialPlanner PLANNER = new CredentialPlanner(SETTINGS);
-    private static final Registration BLANK = new Registration("", "");
+    private static final WebhookRegistration BLANK = new WebhookRegistration("", "");
     private static final int API_SERVER_LAG_SECONDS = 10;
 
     private static final class Cluster {
         final Random random;
         final List<Pod> pods = List.of(new Pod(-15), new Pod(0), new Pod(15));
-        final Deque<Registration> recent = new ArrayDeque<>();
+        final Deque<WebhookRegistration> recent = new ArrayDeque<>();
         Instant now = BEGIN;
         Credentials secret = Credentials.NONE;
-        Registration configuration = BLANK;
+        WebhookRegistration configuration = BLANK;
         int issued;
         int writes;
 
@@ -55,7 +55,7 @@ class CredentialPlannerTest {
         final class Pod {
             final int skewSeconds;
             Credentials served = Credentials.NONE;
-            Optional<Registration> readConfiguration = Optional.empty();
+            Optional<WebhookRegistration> readConfiguration = Optional.empty();
             Credentials readSecret;
             Optional<Step> step = Optional.empty();
 
@@ -86,7 +86,7 @@ class CredentialPlannerTest {
             @SuppressWarnings("ReferenceEquality") // The identity stands for the resourceVersion.
             void write(Step write) {
                 if (write instanceof Register register && readConfiguration.orElseThrow() == configuration) {
-                    configuration = new Registration(register.bundle().orElseThrow(), register.path());
+                    configuration = new WebhookRegistration(register.bundle().orElseThrow(), register.path());
                     writes++;
                 } else if (write instanceof Store store && readSecret == secret) {
                     secret = store.credentials();
@@ -97,7 +97,7 @@ class CredentialPlannerTest {
                 }
             }
 
-            boolean answers(Registration call) {
+            boolean answers(WebhookRegistration call) {
                 ServerCertificate certificate =
                         served.current().flatMap(Credential::certificate).orElseThrow();
                 return call.bundle().contains(certificate.pem())
@@ -162,7 +162,7 @@ class CredentialPlannerTest {
             cluster.secret = Credentials.NONE;
             cluster.pass(Duration.ofMinutes(3), true);
 
-            Registration stolen = new Registration(
+            WebhookRegistration stolen = new WebhookRegistration(
                     cluster.configuration.bundle(), old.tokenKey().path(cluster.now, TIMING.tokenPeriod()));
             assertTrue(cluster.pods.stream().noneMatch(pod -> pod.answers(stolen)));
             assertFalse(cluster.configuration
@@ -218,7 +218,7 @@ class CredentialPlannerTest {
 
         assertEquals(
                 Optional.of(new Register(Optional.of("own"), ahead)),
-                PLANNER.next(own, own, List.of(new Registration("other", ahead)), BEGIN));
+                PLANNER.next(own, own, List.of(new WebhookRegistration("other", ahead)), BEGIN));
     }
 
     @Test
@@ -230,6 +230,6 @@ class CredentialPlannerTest {
 
         assertEquals(
                 Optional.of(new Register(Optional.of("oldnew"), path)),
-                PLANNER.next(waiting, waiting, List.of(new Registration("old", path)), later));
+                PLANNER.next(waiting, waiting, List.of(new WebhookRegistration("old", path)), later));
     }
 }

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** How the {@link Reviewer} reads deletions and resizes. */
+/** How the {@link AdmissionReviewHandler} reads deletions and resizes. */
 class DelayedRequestsTest {
     private static final String CONTAINERS = """
             {"spec":{"containers":[{"name":"exporter"},{"name":"server","resources":{"limits":{"cpu":"%s","memory":"%s"}},
@@ -27,14 +27,14 @@ class DelayedRequestsTest {
     private final List<Duration> patience = new ArrayList<>();
 
     private JsonObject answer(String review) {
-        Reviewer reviewer = new Reviewer(
+        AdmissionReviewHandler reviewer = new AdmissionReviewHandler(
                 (request, time) -> {
                     asked.add(request);
                     patience.add(time);
                     return CompletableFuture.completedFuture(AdmissionResponse.warning("no handover"));
                 },
                 "home");
-        Answer answer = reviewer.answer(review.getBytes(StandardCharsets.UTF_8), Duration.ofSeconds(9))
+        WebhookHttpResponse answer = reviewer.answer(review.getBytes(StandardCharsets.UTF_8), Duration.ofSeconds(9))
                 .join();
         return new JsonObject(answer.json()).getJsonObject("response");
     }

@@ -7,28 +7,28 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.api.NodeMaintenanceSpec;
-import dev.redismaintenance.cluster.pod.LeaveRequest;
+import dev.redismaintenance.cluster.pod.StopRequest;
 import dev.redismaintenance.ground.ApiClients;
 import dev.redismaintenance.ground.EmbeddedApiServer;
 import dev.redismaintenance.ground.Kubectl;
 import dev.redismaintenance.kubernetes.ApiCalls;
-import dev.redismaintenance.kubernetes.EvictionProbe;
+import dev.redismaintenance.kubernetes.DryRunEvictionResult;
 import dev.redismaintenance.kubernetes.ExtraMetadata;
 import dev.redismaintenance.kubernetes.KubernetesException;
-import dev.redismaintenance.kubernetes.client.DrainSource;
 import dev.redismaintenance.kubernetes.client.Fabric8Kubernetes;
-import dev.redismaintenance.kubernetes.client.Fabric8ProtectionApi;
-import dev.redismaintenance.kubernetes.client.OptInReader;
+import dev.redismaintenance.kubernetes.client.Fabric8ProtectedClusterApi;
+import dev.redismaintenance.kubernetes.client.Fabric8UncachedOptIns;
+import dev.redismaintenance.kubernetes.client.InformerPodsAndWorkers;
 import dev.redismaintenance.kubernetes.pod.AutomaticOptIn;
-import dev.redismaintenance.kubernetes.pod.LeaveRequestText;
+import dev.redismaintenance.kubernetes.pod.StopRequestAnnotation;
 import dev.redismaintenance.kubernetes.watch.InformerState;
 import dev.redismaintenance.kubernetes.watch.Informers;
 import dev.redismaintenance.metrics.Outcome;
-import dev.redismaintenance.operator.drains.FailClosed;
-import dev.redismaintenance.operator.drains.FailClosedSource;
+import dev.redismaintenance.operator.drains.FailClosedMode;
+import dev.redismaintenance.operator.drains.FailClosedWorkloadFinder;
 import dev.redismaintenance.operator.drains.FailClosedWorkloads;
 import dev.redismaintenance.operator.drains.Workload;
-import dev.redismaintenance.operator.resource.Automatic;
+import dev.redismaintenance.operator.resource.AutomaticMaintenance;
 import dev.redismaintenance.operator.support.Ground;
 import dev.redismaintenance.operator.support.WriteCounter;
 import dev.redismaintenance.webhook.WebhookSettings.Timing;
@@ -129,13 +129,13 @@ class FailClosedIT {
         return informers;
     }
 
-    private FailClosedSource source(FailClosed mode) throws InterruptedException {
+    private FailClosedWorkloadFinder source(FailClosedMode mode) throws InterruptedException {
         Informers informers = informers(ground.client);
-        return new FailClosedSource(
+        return new FailClosedWorkloadFinder(
                 mode,
-                new DrainSource(informers),
+                new InformerPodsAndWorkers(informers),
                 new Fabric8Kubernetes(counted, informers),
-                new OptInReader(counted, informers.namespaces()));
+                new Fabric8UncachedOptIns(counted, informers.namespaces()));
     }
 
     private Webhook start(FailClosedWorkloads workloads, Timing timing) {
@@ -148,9 +148,9 @@ class FailClosedIT {
     }
 
     private void askToLeave(String pod) {
-        String request = LeaveRequestText.write(
-                new LeaveRequest(LeaveRequest.Kind.Update, Instant.parse("2026-01-01T00:00:00Z")));
-        pod(pod).patch(PatchContext.of(PatchType.JSON_MERGE), annotation(LeaveRequestText.ANNOTATION, request));
+        String request = StopRequestAnnotation.write(
+                new StopRequest(StopRequest.Kind.Update, Instant.parse("2026-01-01T00:00:00Z")));
+        pod(pod).patch(PatchContext.of(PatchType.JSON_MERGE), annotation(StopRequestAnnotation.ANNOTATION, request));
     }
 
     private static String annotation(String key, String value) {
@@ -171,8 +171,8 @@ class FailClosedIT {
         patiently.until(() -> installed.evict(pod, true).getMessage(), message -> message.contains(answer));
     }
 
-    private EvictionProbe.Answer probe(String pod) throws KubernetesException {
-        return new Fabric8ProtectionApi(ground.client, caches.get(0), ExtraMetadata.NONE, Optional.empty())
+    private DryRunEvictionResult.Answer probe(String pod) throws KubernetesException {
+        return new Fabric8ProtectedClusterApi(ground.client, caches.get(0), ExtraMetadata.NONE, Optional.empty())
                 .probe(ground.namespace, pod)
                 .answer();
     }
@@ -180,7 +180,7 @@ class FailClosedIT {
     @Test
     void while_the_operator_is_down_only_held_workloads_stay_and_one_command_frees_them(@TempDir Path directory)
             throws Exception {
-        Webhook webhook = start(source(FailClosed.Held), Timing.DEFAULT);
+        Webhook webhook = start(source(FailClosedMode.Held), Timing.DEFAULT);
         List.of("cache-1", "lone.pod", "cache-web-0").forEach(this::askToLeave);
         awaitSelected(cache, lone);
 
@@ -188,7 +188,7 @@ class FailClosedIT {
 
         List.of("cache-0", "cache-1", "lone.pod").forEach(pod -> awaitEviction(pod, FAILED));
         assertTrue(installed.evict("cache-1", false).getMessage().contains(FAILED));
-        assertEquals(EvictionProbe.Answer.WEBHOOK_FAILED, probe("cache-1"));
+        assertEquals(DryRunEvictionResult.Answer.WEBHOOK_FAILED, probe("cache-1"));
         List.of("queue-0", "cache-web-0").forEach(pod -> awaitEviction(pod, "no error"));
         try (KubernetesClient controller = ApiClients.builder()
                 .withConfig(new ConfigBuilder(ground.api.config())
@@ -218,7 +218,7 @@ class FailClosedIT {
 
     @Test
     void a_hold_is_entered_without_waiting_for_the_next_check() throws InterruptedException {
-        FailClosedSource source = source(FailClosed.Held);
+        FailClosedWorkloadFinder source = source(FailClosedMode.Held);
         // The API server needs a moment to notice the new permissions. A pod with short intervals waits for that first,
         // because the pod with the one-hour interval tries only once.
         installed.stop(start(source, QUICK));
@@ -231,14 +231,14 @@ class FailClosedIT {
 
     @Test
     void the_entry_stays_between_the_pods_of_an_update_and_at_rest_no_request_is_sent() throws InterruptedException {
-        FailClosedSource source = source(FailClosed.Held);
+        FailClosedWorkloadFinder source = source(FailClosedMode.Held);
         start(source, QUICK);
         askToLeave("cache-1");
         askToLeave("queue-0");
         awaitSelected(cache, queue);
         NodeMaintenance maintenance = new NodeMaintenance();
         maintenance.setMetadata(ApiCalls.named(ground.namespace, "update")
-                .withLabels(Automatic.labels(Optional.of(LeaveRequest.Kind.Update)))
+                .withLabels(AutomaticMaintenance.labels(Optional.of(StopRequest.Kind.Update)))
                 .build());
         maintenance.setSpec(new NodeMaintenanceSpec());
         maintenance.getSpec().setPodName("cache-1");
@@ -275,14 +275,16 @@ class FailClosedIT {
         Set<Workload> present = Set.of(cache, queue, lone, web, new Workload("not-served", "cache", true));
         try (EmbeddedApiServer earlier = EmbeddedApiServer.start();
                 KubernetesClient lagging = earlier.client()) {
-            DrainSource empty = new DrainSource(informers(lagging));
-            OptInReader fresh = new OptInReader(ground.client, List.of(ground.namespace));
+            InformerPodsAndWorkers empty = new InformerPodsAndWorkers(informers(lagging));
+            Fabric8UncachedOptIns fresh = new Fabric8UncachedOptIns(ground.client, List.of(ground.namespace));
             Fabric8Kubernetes kubernetes = new Fabric8Kubernetes(ground.client);
 
-            assertEquals(Set.of(cache), new FailClosedSource(FailClosed.Held, empty, kubernetes, fresh).next(present));
+            assertEquals(
+                    Set.of(cache),
+                    new FailClosedWorkloadFinder(FailClosedMode.Held, empty, kubernetes, fresh).next(present));
             assertEquals(
                     Set.of(cache, queue, lone),
-                    new FailClosedSource(FailClosed.Protected, empty, kubernetes, fresh).next(present));
+                    new FailClosedWorkloadFinder(FailClosedMode.Protected, empty, kubernetes, fresh).next(present));
             caches.forEach(Informers::stop);
         }
     }
@@ -290,7 +292,7 @@ class FailClosedIT {
     @Test
     void protected_workloads_fail_closed_at_rest_until_they_opt_out_or_the_setting_changes()
             throws InterruptedException {
-        Webhook webhook = start(source(FailClosed.Protected), QUICK);
+        Webhook webhook = start(source(FailClosedMode.Protected), QUICK);
         awaitSelected(cache, queue, lone);
         ground.client
                 .apps()
@@ -310,20 +312,20 @@ class FailClosedIT {
 
     @Test
     void the_entry_follows_new_keys_without_a_failed_call_and_ends_with_the_first_configuration() throws Exception {
-        start(source(FailClosed.Protected), QUICK);
-        start(source(FailClosed.Protected), QUICK);
+        start(source(FailClosedMode.Protected), QUICK);
+        start(source(FailClosedMode.Protected), QUICK);
         awaitSelected(cache, queue, lone);
         WebhookClientConfig old = installed.clientConfig();
-        String certificate = SecretData.decode(old.getCaBundle());
+        String certificate = CredentialSecretCodec.decode(old.getCaBundle());
 
         installed.replace(Secret.class);
 
         patiently.until(() -> {
-            assertEquals(EvictionProbe.Answer.HELD_BY_WEBHOOK, probe("cache-0"));
+            assertEquals(DryRunEvictionResult.Answer.HELD_BY_WEBHOOK, probe("cache-0"));
             WebhookClientConfig copy =
                     installed.second().get().getWebhooks().get(0).getClientConfig();
             return copy.equals(installed.clientConfig())
-                    && !SecretData.decode(copy.getCaBundle()).contains(certificate);
+                    && !CredentialSecretCodec.decode(copy.getCaBundle()).contains(certificate);
         });
         installed.configuration().delete();
         awaitSelected();
@@ -333,7 +335,7 @@ class FailClosedIT {
     void a_missing_second_configuration_is_named_and_the_pod_becomes_ready() throws InterruptedException {
         installed.second().delete();
 
-        Webhook webhook = start(source(FailClosed.Held), QUICK);
+        Webhook webhook = start(source(FailClosedMode.Held), QUICK);
 
         assertTrue(webhook.health().problem().orElseThrow().contains(installed.secondName() + " does not exist"));
     }

@@ -258,7 +258,7 @@ class WebhookIT {
             installed.ready(launch(QUICK));
             Map<String, String> first = installed.secret().get().getData();
             installed.ready(launch(longLived));
-            Set<String> secrets = new HashSet<>(Set.of(SecretData.decode(first.get("current.token-key"))));
+            Set<String> secrets = new HashSet<>(Set.of(CredentialSecretCodec.decode(first.get("current.token-key"))));
 
             evictUntil(() -> {
                 secrets.add(installed.clientConfig().getService().getPath().substring(1));
@@ -271,7 +271,8 @@ class WebhookIT {
     }
 
     private boolean trusts(String base64) {
-        return SecretData.decode(installed.clientConfig().getCaBundle()).contains(SecretData.decode(base64));
+        return CredentialSecretCodec.decode(installed.clientConfig().getCaBundle())
+                .contains(CredentialSecretCodec.decode(base64));
     }
 
     @Test
@@ -423,7 +424,7 @@ class WebhookIT {
         mount(folder, first, "RSA");
         awaitProblem(webhook, "has no caBundle");
         assertNotNull(installed.clientConfig().getService().getPath());
-        editClientConfig(config -> config.setCaBundle(SecretData.encode(first.authority())));
+        editClientConfig(config -> config.setCaBundle(CredentialSecretCodec.encode(first.authority())));
         installed.ready(webhook);
 
         Files.writeString(folder.resolve("tls.key"), "damaged");
@@ -431,7 +432,7 @@ class WebhookIT {
         assertHeld();
 
         Certificates second = new Certificates("second");
-        String bundle = SecretData.encode(second.authority());
+        String bundle = CredentialSecretCodec.encode(second.authority());
         editClientConfig(config -> config.setCaBundle(bundle));
         Awaitility.await()
                 .atMost(PATIENCE)

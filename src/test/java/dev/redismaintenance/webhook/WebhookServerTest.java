@@ -47,7 +47,7 @@ class WebhookServerTest {
     private SSLContext tls;
 
     private WebhookServer server(int port, Optional<WebhookServer.Limits> limits) {
-        Reviewer reviewer = new Reviewer(
+        AdmissionReviewHandler reviewer = new AdmissionReviewHandler(
                 (disruption, patience) -> {
                     CompletableFuture<Optional<String>> answer = verdict;
                     asked.add(disruption);

@@ -28,7 +28,7 @@ import java.util.TreeMap;
  */
 public record NodeReport(String flavour, String version, String runId, boolean stateOk, long currentEpoch, long keys,
                          boolean loading, Replication replication, Memory memory, Map<String, String> settings,
-                         List<NodeRow> rows, MoveWay way, List<SlotJob> jobs, Persistence persistence, Profile profile) {
+                         List<NodeRow> rows, MoveWay way, List<SlotJob> jobs, Persistence persistence, ServerProfile profile) {
     public NodeReport {
         settings = Map.copyOf(settings);
         rows = Rows.of(rows);
@@ -46,10 +46,10 @@ public record NodeReport(String flavour, String version, String runId, boolean s
                       Replication replication, Memory memory, Map<String, String> settings, List<NodeRow> rows, MoveWay way,
                       List<SlotJob> jobs, Persistence persistence) {
         this(flavour, version, runId, stateOk, currentEpoch, keys, loading, replication, memory, settings, rows, way, jobs, persistence,
-                Profile.PLAIN);
+                ServerProfile.PLAIN);
     }
 
-    public NodeReport with(Profile other) {
+    public NodeReport with(ServerProfile other) {
         return new NodeReport(flavour, version, runId, stateOk, currentEpoch, keys, loading, replication, memory, settings, rows, way, jobs,
                 persistence, other);
     }

@@ -10,7 +10,7 @@ import java.util.Optional;
  * @param admitted when the webhook last began to admit an eviction of the pod. The API server may delete the pod some
  *     seconds later
  */
-public record DisruptionApproval(Optional<LeaveRequest> request, Label label, Optional<Instant> admitted) {
+public record DisruptionApproval(Optional<StopRequest> request, Label label, Optional<Instant> admitted) {
 
     public static final DisruptionApproval NONE =
             new DisruptionApproval(Optional.empty(), Label.NONE, Optional.empty());

@@ -116,7 +116,7 @@ public record PodFacts(String name, String uid, Optional<String> ip, Optional<St
     }
 
     public PodFacts withoutTimeOfRequest() {
-        Optional<LeaveRequest> request = leave.request().map(last -> new LeaveRequest(last.kind(), Instant.EPOCH));
+        Optional<StopRequest> request = leave.request().map(last -> new StopRequest(last.kind(), Instant.EPOCH));
         return new PodFacts(name, uid, ip, kubernetesNode, zone, nodeClosed, running, ready, terminating, volumes, mark, memoryLimit,
                 connection, inService, reach, revision, sideCars, new DisruptionApproval(request, leave.label(), leave.admitted()));
     }

@@ -7,7 +7,7 @@ import dev.redismaintenance.cluster.SlotRanges;
 import dev.redismaintenance.cluster.node.GossipState;
 import dev.redismaintenance.cluster.node.NodeReport;
 import dev.redismaintenance.cluster.node.NodeRow;
-import dev.redismaintenance.cluster.node.Profile;
+import dev.redismaintenance.cluster.node.ServerProfile;
 import dev.redismaintenance.cluster.node.Setting;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import java.util.Optional;
@@ -102,12 +102,12 @@ public record Member(NodeId id, Address address, Role role, Optional<NodeId> pri
         return saveFailed() ? "check its log for a lack of disk space or memory, repair that, and run BGSAVE on it" : "free space there";
     }
 
-    public Optional<Profile> profile() {
+    public Optional<ServerProfile> profile() {
         return report.map(NodeReport::profile);
     }
 
-    public Profile.Credentials credentials() {
-        return profile().map(Profile::credentials).orElse(Profile.Credentials.UNKNOWN);
+    public ServerProfile.Credentials credentials() {
+        return profile().map(ServerProfile::credentials).orElse(ServerProfile.Credentials.UNKNOWN);
     }
 
     public Optional<String> setting(String name) {

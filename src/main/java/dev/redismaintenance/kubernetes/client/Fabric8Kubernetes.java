@@ -6,7 +6,7 @@ import dev.redismaintenance.api.ProtectedCluster;
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.client.ClientPod;
 import dev.redismaintenance.cluster.pod.EvictionResult;
-import dev.redismaintenance.cluster.pod.LeaveRequest;
+import dev.redismaintenance.cluster.pod.StopRequest;
 import dev.redismaintenance.cluster.pod.Mark;
 import dev.redismaintenance.cluster.pod.PasswordSource;
 import dev.redismaintenance.cluster.pod.PodFacts;
@@ -15,7 +15,7 @@ import dev.redismaintenance.cluster.slots.Transfer;
 import dev.redismaintenance.cluster.text.TimeText;
 import dev.redismaintenance.cluster.view.Loan;
 import dev.redismaintenance.cluster.view.Placement;
-import dev.redismaintenance.cluster.view.PodRecord;
+import dev.redismaintenance.cluster.view.SnapshotRequestList;
 import dev.redismaintenance.cluster.view.RepairRecord;
 import dev.redismaintenance.kubernetes.ApiCalls;
 import dev.redismaintenance.kubernetes.ApiWrites;
@@ -26,28 +26,28 @@ import dev.redismaintenance.kubernetes.LeaseState;
 import dev.redismaintenance.kubernetes.ManagingOperator;
 import dev.redismaintenance.kubernetes.PagedList;
 import dev.redismaintenance.kubernetes.PlannedWrite;
-import dev.redismaintenance.kubernetes.PodHints;
+import dev.redismaintenance.kubernetes.PodFailureHints;
 import dev.redismaintenance.kubernetes.PodQuery;
 import dev.redismaintenance.kubernetes.Quota;
-import dev.redismaintenance.kubernetes.RepairRequest;
-import dev.redismaintenance.kubernetes.StoredReport;
+import dev.redismaintenance.kubernetes.PlacementRepairRequest;
+import dev.redismaintenance.kubernetes.StoredProtectedCluster;
 import dev.redismaintenance.kubernetes.node.NodeReader;
 import dev.redismaintenance.kubernetes.node.SharedNodes;
 import dev.redismaintenance.kubernetes.pod.AtRiskLabel;
-import dev.redismaintenance.kubernetes.pod.ControllerReference;
-import dev.redismaintenance.kubernetes.pod.LeaveRequestText;
+import dev.redismaintenance.kubernetes.pod.PodEventTarget;
+import dev.redismaintenance.kubernetes.pod.StopRequestAnnotation;
 import dev.redismaintenance.kubernetes.pod.MarkText;
-import dev.redismaintenance.kubernetes.pod.PodHintsReader;
+import dev.redismaintenance.kubernetes.pod.PodFailureHintsReader;
 import dev.redismaintenance.kubernetes.pod.PodReader;
 import dev.redismaintenance.kubernetes.pod.StatefulSetFacts;
 import dev.redismaintenance.kubernetes.watch.ApiRequest;
 import dev.redismaintenance.kubernetes.watch.Informers;
-import dev.redismaintenance.kubernetes.watch.ListedNodes;
-import dev.redismaintenance.kubernetes.watch.PodSource;
-import dev.redismaintenance.kubernetes.watch.RecentReads;
+import dev.redismaintenance.kubernetes.watch.WorkerZoneReader;
+import dev.redismaintenance.kubernetes.watch.PodQueryRunner;
+import dev.redismaintenance.kubernetes.watch.ApiReadCache;
 import dev.redismaintenance.snapshot.LoansText;
-import dev.redismaintenance.snapshot.PodRecordText;
-import dev.redismaintenance.snapshot.RepairText;
+import dev.redismaintenance.snapshot.SnapshotRequestListText;
+import dev.redismaintenance.snapshot.RepairRecordText;
 import dev.redismaintenance.snapshot.Snapshot;
 import dev.redismaintenance.snapshot.SnapshotMap;
 import dev.redismaintenance.snapshot.TransfersText;
@@ -94,11 +94,11 @@ public final class Fabric8Kubernetes extends Fabric8Machines implements Kubernet
     private static final int LEASE_SECONDS = 15;
 
     private final SharedNodes sharedNodes;
-    private final RecentReads reads;
+    private final ApiReadCache reads;
     private final ExpiringValues<List<String>, Optional<String>> connections =
             new ExpiringValues<>(Duration.ofSeconds(10), System::nanoTime);
-    private final PodSource podSource;
-    private final ParsedSnapshots parsed = new ParsedSnapshots();
+    private final PodQueryRunner podSource;
+    private final SnapshotParseCache parsed = new SnapshotParseCache();
 
     /** Everything is read anew each time, with all pods of the namespace. */
     public Fabric8Kubernetes(KubernetesClient client) {
@@ -107,7 +107,7 @@ public final class Fabric8Kubernetes extends Fabric8Machines implements Kubernet
 
     /** @param extra is put on everything that is created */
     public Fabric8Kubernetes(KubernetesClient client, ExtraMetadata extra) {
-        this(new ApiWrites(client, extra, false), Optional.empty(), new RecentReads(Optional.empty()));
+        this(new ApiWrites(client, extra, false), Optional.empty(), new ApiReadCache(Optional.empty()));
     }
 
     /** @param informers what is read is good until they tell of a change */
@@ -116,14 +116,14 @@ public final class Fabric8Kubernetes extends Fabric8Machines implements Kubernet
     }
 
     public Fabric8Kubernetes(KubernetesClient client, Informers informers, ExtraMetadata extra) {
-        this(new ApiWrites(client, extra, false), Optional.of(informers), new RecentReads(Optional.of(informers)));
+        this(new ApiWrites(client, extra, false), Optional.of(informers), new ApiReadCache(Optional.of(informers)));
     }
 
-    private Fabric8Kubernetes(ApiWrites writes, Optional<Informers> informers, RecentReads reads) {
+    private Fabric8Kubernetes(ApiWrites writes, Optional<Informers> informers, ApiReadCache reads) {
         super(writes, informers);
         this.reads = reads;
-        this.podSource = new PodSource(client, informers, reads);
-        this.sharedNodes = new SharedNodes(new ListedNodes(new NodeReader(client), informers, reads), System::nanoTime);
+        this.podSource = new PodQueryRunner(client, informers, reads);
+        this.sharedNodes = new SharedNodes(new WorkerZoneReader(new NodeReader(client), informers, reads), System::nanoTime);
     }
 
     /** Returns one that needs no {@link #refresh}: it keeps no read, and takes from the informers only what a query does not ask for. */
@@ -132,7 +132,7 @@ public final class Fabric8Kubernetes extends Fabric8Machines implements Kubernet
     }
 
     public static Fabric8Kubernetes alwaysFresh(KubernetesClient client, Informers informers, ExtraMetadata extra) {
-        return new Fabric8Kubernetes(new ApiWrites(client, extra, false), Optional.of(informers), new RecentReads(Optional.empty()));
+        return new Fabric8Kubernetes(new ApiWrites(client, extra, false), Optional.of(informers), new ApiReadCache(Optional.empty()));
     }
 
     @Override
@@ -187,9 +187,9 @@ public final class Fabric8Kubernetes extends Fabric8Machines implements Kubernet
     }
 
     @Override
-    public PodHints hints(String namespace, String pod) throws KubernetesException {
-        return wholePod(namespace, pod).filter(p -> p.getSpec() != null).map(p -> PodHintsReader.read(p, Instant.now()))
-                .orElse(PodHints.NONE);
+    public PodFailureHints hints(String namespace, String pod) throws KubernetesException {
+        return wholePod(namespace, pod).filter(p -> p.getSpec() != null).map(p -> PodFailureHintsReader.read(p, Instant.now()))
+                .orElse(PodFailureHints.NONE);
     }
 
     @Override
@@ -318,11 +318,11 @@ public final class Fabric8Kubernetes extends Fabric8Machines implements Kubernet
     }
 
     @Override
-    public void recordLeaveRequest(String namespace, PodFacts pod, Optional<LeaveRequest> request) throws KubernetesException {
-        String text = request.map(LeaveRequestText::write).orElse(null);
+    public void recordStopRequest(String namespace, PodFacts pod, Optional<StopRequest> request) throws KubernetesException {
+        String text = request.map(StopRequestAnnotation::write).orElse(null);
         try {
             writes.patch(new Pod(), ApiCalls.named(namespace, pod.name()).withUid(pod.uid())
-                    .withAnnotations(Collections.singletonMap(LeaveRequestText.ANNOTATION, text)));
+                    .withAnnotations(Collections.singletonMap(StopRequestAnnotation.ANNOTATION, text)));
         } catch (KubernetesException e) {
             unlessPodIsGone(e);
         }
@@ -371,8 +371,8 @@ public final class Fabric8Kubernetes extends Fabric8Machines implements Kubernet
     }
 
     @Override
-    public void recordRequests(String namespace, String snapshotName, PodRecord record) throws KubernetesException {
-        annotate(namespace, snapshotName, SnapshotMap.REQUESTS, PodRecordText.write(record));
+    public void recordRequests(String namespace, String snapshotName, SnapshotRequestList record) throws KubernetesException {
+        annotate(namespace, snapshotName, SnapshotMap.REQUESTS, SnapshotRequestListText.write(record));
     }
 
     @Override
@@ -515,14 +515,14 @@ public final class Fabric8Kubernetes extends Fabric8Machines implements Kubernet
     public void controllerEvent(String namespace, String pod, Event event) throws KubernetesException {
         Optional<Pod> found = wholePod(namespace, pod);
         if (found.isPresent()) {
-            publish(ControllerReference.of(found.get()), event);
+            publish(PodEventTarget.of(found.get()), event);
         }
     }
 
     @Override
     public void controllerEvent(String namespace, PodFacts pod, Event event) throws KubernetesException {
         Optional<ObjectReference> set = pod.reach().statefulSet().flatMap(name -> informers.flatMap(all -> all.statefulSet(namespace, name))
-                .map(facts -> ControllerReference.ofStatefulSet(namespace, name, facts.uid())));
+                .map(facts -> PodEventTarget.ofStatefulSet(namespace, name, facts.uid())));
         if (set.isPresent()) {
             publish(set.get(), event);
         } else {
@@ -541,16 +541,16 @@ public final class Fabric8Kubernetes extends Fabric8Machines implements Kubernet
     }
 
     @Override
-    public List<RepairRequest> repairRequests(String namespace) {
+    public List<PlacementRepairRequest> repairRequests(String namespace) {
         return informers.filter(all -> all.watching(Informers.Kind.PROTECTED_CLUSTERS, namespace) && all.knowsOptIns(namespace))
                 .map(all -> all.optIns().repairRequests(namespace)).orElse(List.of());
     }
 
     @Override
-    public void recordRepair(String namespace, StoredReport report, RepairRecord record) throws KubernetesException {
-        String text = record.equals(RepairRecord.NONE) ? null : RepairText.write(record);
+    public void recordRepair(String namespace, StoredProtectedCluster report, RepairRecord record) throws KubernetesException {
+        String text = record.equals(RepairRecord.NONE) ? null : RepairRecordText.write(record);
         writes.patch(new ProtectedCluster(), ApiCalls.named(namespace, report.name()).withResourceVersion(report.version())
-                .withAnnotations(Collections.singletonMap(RepairText.ANNOTATION, text)));
+                .withAnnotations(Collections.singletonMap(RepairRecordText.ANNOTATION, text)));
     }
 
     @Override
@@ -612,7 +612,7 @@ public final class Fabric8Kubernetes extends Fabric8Machines implements Kubernet
             writes.asDryRun().createIfAbsent(probe(namespace));
             return;
         }
-        DryRunWrites.send(new Fabric8Kubernetes(writes.asDryRun(), Optional.empty(), new RecentReads(Optional.empty())), namespace, write);
+        DryRunWrites.send(new Fabric8Kubernetes(writes.asDryRun(), Optional.empty(), new ApiReadCache(Optional.empty())), namespace, write);
     }
 
     @Override

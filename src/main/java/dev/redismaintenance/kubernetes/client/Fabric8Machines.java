@@ -18,7 +18,7 @@ import dev.redismaintenance.kubernetes.pod.PodReader;
 import dev.redismaintenance.kubernetes.pod.UnreadyCause;
 import dev.redismaintenance.kubernetes.scheduling.NodeReducer;
 import dev.redismaintenance.kubernetes.scheduling.ReschedulingCheck;
-import dev.redismaintenance.kubernetes.watch.AffinityPods;
+import dev.redismaintenance.kubernetes.watch.AffinityPodReader;
 import dev.redismaintenance.kubernetes.watch.ApiRequest;
 import dev.redismaintenance.kubernetes.watch.Informers;
 import dev.redismaintenance.kubernetes.watch.MaintenanceCache;
@@ -219,7 +219,7 @@ class Fabric8Machines implements Machines {
         for (String claim : PodReader.claims(found)) {
             volume(namespace, claim).ifPresent(volume -> volumes.put(claim, volume));
         }
-        return new ReschedulingCheck(found, allNodes(), new AffinityPods(client, informers).of(found), volumes);
+        return new ReschedulingCheck(found, allNodes(), new AffinityPodReader(client, informers).of(found), volumes);
     }
 
     @Override

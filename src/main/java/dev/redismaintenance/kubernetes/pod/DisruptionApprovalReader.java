@@ -20,8 +20,8 @@ final class DisruptionApprovalReader {
     static DisruptionApproval read(ObjectMeta pod) {
         Map<String, String> annotations = Objects.requireNonNullElse(pod.getAnnotations(), Map.of());
         return new DisruptionApproval(
-                Optional.ofNullable(annotations.get(LeaveRequestText.ANNOTATION))
-                        .flatMap(LeaveRequestText::read),
+                Optional.ofNullable(annotations.get(StopRequestAnnotation.ANNOTATION))
+                        .flatMap(StopRequestAnnotation::read),
                 label(pod, annotations),
                 Optional.ofNullable(annotations.get(MarkText.ADMITTED)).map(DisruptionApprovalReader::time));
     }

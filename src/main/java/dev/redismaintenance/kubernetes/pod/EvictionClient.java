@@ -3,11 +3,11 @@ package dev.redismaintenance.kubernetes.pod;
 import dev.redismaintenance.cluster.pod.EvictionResult;
 import dev.redismaintenance.cluster.pod.EvictionResult.Answer;
 import dev.redismaintenance.kubernetes.ApiCalls;
+import dev.redismaintenance.kubernetes.ApiErrorMessage;
 import dev.redismaintenance.kubernetes.ApiWrites;
-import dev.redismaintenance.kubernetes.EvictionProbe;
+import dev.redismaintenance.kubernetes.DryRunEvictionResult;
 import dev.redismaintenance.kubernetes.KubernetesException;
-import dev.redismaintenance.kubernetes.Refusal;
-import dev.redismaintenance.kubernetes.StatusText;
+import dev.redismaintenance.kubernetes.WriteRefusalReason;
 import io.fabric8.kubernetes.api.model.DeleteOptions;
 import io.fabric8.kubernetes.api.model.DeleteOptionsBuilder;
 import io.fabric8.kubernetes.api.model.Status;
@@ -82,34 +82,35 @@ public final class EvictionClient {
      * Asks for the eviction as a dry run. The URL has {@code dryRun=All} too, because the match conditions of the
      * webhook do not see the delete options in the body.
      */
-    public EvictionProbe probe(String namespace, String pod) throws KubernetesException {
+    public DryRunEvictionResult probe(String namespace, String pod) throws KubernetesException {
         var eviction = new EvictionBuilder()
                 .withMetadata(ApiCalls.named(namespace, pod).build())
                 .withDeleteOptions(new DeleteOptionsBuilder().withDryRun("All").build())
                 .build();
         try {
             ApiWrites.withoutRetries(client).raw(path(namespace, pod) + "/eviction?dryRun=All", "POST", eviction);
-            return new EvictionProbe(EvictionProbe.Answer.NOT_HELD, "");
+            return new DryRunEvictionResult(DryRunEvictionResult.Answer.NOT_HELD, "");
         } catch (KubernetesClientException e) {
             if (e.getStatus() == null) {
                 throw ApiCalls.failure("create", "pods/eviction", e);
             }
-            return new EvictionProbe(refuser(namespace, e), StatusText.of(e));
+            return new DryRunEvictionResult(refuser(namespace, e), ApiErrorMessage.of(e));
         }
     }
 
-    private EvictionProbe.Answer refuser(String namespace, KubernetesClientException e) throws KubernetesException {
-        String sentence = StatusText.of(e);
+    private DryRunEvictionResult.Answer refuser(String namespace, KubernetesClientException e)
+            throws KubernetesException {
+        String sentence = ApiErrorMessage.of(e);
         if (DENIED.matcher(sentence).find()) {
-            return EvictionProbe.Answer.HELD_BY_WEBHOOK;
+            return DryRunEvictionResult.Answer.HELD_BY_WEBHOOK;
         }
         if (CALL_FAILED.matcher(sentence).find()) {
-            return EvictionProbe.Answer.WEBHOOK_FAILED;
+            return DryRunEvictionResult.Answer.WEBHOOK_FAILED;
         }
         Optional<String> budget =
                 refusal(e).map(BUDGET_NAME::matcher).filter(Matcher::find).map(found -> found.group(1));
         if (budget.isEmpty()) {
-            return EvictionProbe.Answer.UNCLEAR;
+            return DryRunEvictionResult.Answer.UNCLEAR;
         }
         var named = client.policy()
                 .v1()
@@ -118,8 +119,8 @@ public final class EvictionClient {
                 .withField("metadata.name", budget.get());
         return ApiCalls.call("list", "poddisruptionbudgets", named::list).getItems().stream()
                         .anyMatch(ClosedBudget::is)
-                ? EvictionProbe.Answer.HELD_BY_CLOSED_BUDGET
-                : EvictionProbe.Answer.NOT_HELD;
+                ? DryRunEvictionResult.Answer.HELD_BY_CLOSED_BUDGET
+                : DryRunEvictionResult.Answer.NOT_HELD;
     }
 
     public void delete(String namespace, String pod, String uid) throws KubernetesException {
@@ -144,8 +145,8 @@ public final class EvictionClient {
     private static Optional<String> refusal(KubernetesClientException e) {
         // A webhook or a policy can imitate the message of a budget. Its refusal must not count as a budget's, because
         // the operator may delete a pod whose eviction a budget refuses.
-        if (Refusal.of(e)
-                .filter(by -> by == Refusal.WEBHOOK || by == Refusal.POLICY)
+        if (WriteRefusalReason.of(e)
+                .filter(by -> by == WriteRefusalReason.WEBHOOK || by == WriteRefusalReason.POLICY)
                 .isPresent()) {
             return Optional.empty();
         }

@@ -54,12 +54,12 @@ public final class PasswordReader {
             Pattern.compile(REQUIREPASS + "(?:\\$\\(|`) ?(?:cat |< ?)[\"']?(?:(/[\\w./-]+)|\\$[({]?(\\w+))");
 
     private final Container container;
-    private final SecretFiles files;
+    private final SecretMountResolver files;
     private final Map<String, EnvVar> variables = new LinkedHashMap<>();
 
     private PasswordReader(PodSpec pod, Container container) {
         this.container = container;
-        this.files = new SecretFiles(pod, container);
+        this.files = new SecretMountResolver(pod, container);
         // If several variables have the same name, the last variable wins, as it does in the kubelet.
         container.getEnv().forEach(variable -> variables.put(variable.getName(), variable));
     }

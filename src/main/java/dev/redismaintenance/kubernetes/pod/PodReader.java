@@ -39,7 +39,7 @@ public final class PodReader {
     public static PodFacts read(Pod pod) {
         var meta = pod.getMetadata();
         var status = Optional.ofNullable(pod.getStatus());
-        ServerStatus server = ServerStatus.of(pod);
+        ServerContainerStatus server = ServerContainerStatus.of(pod);
         return new PodFacts(meta.getName(), Optional.ofNullable(meta.getUid()).orElse(""),
                 status.map(s -> s.getPodIP()).filter(ip -> !ip.isEmpty()), machine(pod), Optional.empty(), false,
                 server.started(), ready(pod, server), meta.getDeletionTimestamp() != null, claims(pod),
@@ -53,7 +53,7 @@ public final class PodReader {
         return Optional.ofNullable(pod.getSpec().getNodeName()).filter(n -> !n.isEmpty());
     }
 
-    private static Reach reach(Pod pod, ServerStatus server) {
+    private static Reach reach(Pod pod, ServerContainerStatus server) {
         return new Reach(Optional.ofNullable(pod.getStatus()).stream().flatMap(s -> s.getPodIPs().stream()).map(PodIP::getIp).toList(),
                 controller(pod), ListeningReader.read(pod.getSpec().getContainers()),
                 Boolean.TRUE.equals(pod.getSpec().getHostNetwork()), server.runningSince(), Optional.empty(), label(pod, INSTANCE),
@@ -94,7 +94,7 @@ public final class PodReader {
     }
 
     /** What the condition Ready says, and would say without our gate and without side-cars that are not ready. */
-    private static boolean ready(Pod pod, ServerStatus server) {
+    private static boolean ready(Pod pod, ServerContainerStatus server) {
         boolean registered = gates(pod).stream().filter(g -> !g.equals(IN_SERVICE)).allMatch(g -> is(pod, g));
         boolean whole = declaresGate(pod) ? is(pod, "ContainersReady") && registered : is(pod, "Ready");
         return whole || registered && !server.sideCars().isEmpty();

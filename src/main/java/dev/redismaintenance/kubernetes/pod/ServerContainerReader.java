@@ -35,16 +35,16 @@ final class ServerContainerReader {
     private static final String PEERS = "REDIS_NODES";
 
     private final Container container;
-    private final SecretFiles files;
+    private final SecretMountResolver files;
     private final List<String> words;
 
     private ServerContainerReader(PodSpec pod, Container container) {
         this.container = container;
-        this.files = new SecretFiles(pod, container);
+        this.files = new SecretMountResolver(pod, container);
         this.words = ListeningReader.words(container);
     }
 
-    static ServerContainer read(Pod pod, ServerStatus status) {
+    static ServerContainer read(Pod pod, ServerContainerStatus status) {
         Optional<Container> server = container(pod.getSpec());
         return new ServerContainer(
                 Objects.requireNonNullElse(pod.getMetadata().getNamespace(), ""),
@@ -53,7 +53,7 @@ final class ServerContainerReader {
                         .orElse(TlsFiles.NONE),
                 server.flatMap(one -> ListeningReader.variable(one, PEERS)).isPresent(),
                 status.mayHaveData(),
-                ServerData.writesVolume(
+                PodDataDetector.writesVolume(
                         pod, server.map(List::of).orElse(pod.getSpec().getContainers())));
     }
 

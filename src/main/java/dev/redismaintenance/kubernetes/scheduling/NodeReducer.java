@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Strips a Kubernetes Node down to the fields that {@link Machine} and {@link NodeFilter} need. That saves memory in
+ * Strips a Kubernetes Node down to the fields that {@link Machine} and {@link SchedulingPredicates} need. That saves memory in
  * the cache, because a complete Node has 10 to 20 KB.
  */
 public final class NodeReducer {

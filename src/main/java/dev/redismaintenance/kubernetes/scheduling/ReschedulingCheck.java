@@ -26,7 +26,7 @@ public final class ReschedulingCheck {
     private final List<Pod> pods;
     private final List<Node> others;
     private final Map<String, PersistentVolume> volumes;
-    private final NodeFilter filter;
+    private final SchedulingPredicates filter;
 
     /**
      * @param nodes   all Kubernetes Nodes
@@ -42,8 +42,8 @@ public final class ReschedulingCheck {
                 .sorted(Comparator.comparing(ReschedulingCheck::name))
                 .toList();
         this.volumes = volumes;
-        this.filter =
-                new NodeFilter(pod, nodes.stream().map(n -> asInDrain(pod, n)).toList(), pods, volumes.values());
+        this.filter = new SchedulingPredicates(
+                pod, nodes.stream().map(n -> asInDrain(pod, n)).toList(), pods, volumes.values());
     }
 
     /**
@@ -68,8 +68,9 @@ public final class ReschedulingCheck {
         ReschedulingVerdict present = verdict();
         boolean fits = !present.possible()
                 && ManagingOperator.controller(pod).isPresent()
-                && NewNodes.replacementFits(pod, nodes, pods, volumes.values());
-        return new ReschedulingVerdict(present.kind(), present.message(), fits, NewNodes.showAutoscaler(nodes));
+                && AutoscaledWorkerCheck.replacementFits(pod, nodes, pods, volumes.values());
+        return new ReschedulingVerdict(
+                present.kind(), present.message(), fits, AutoscaledWorkerCheck.showAutoscaler(nodes));
     }
 
     public ReschedulingVerdict verdict() {
@@ -117,14 +118,14 @@ public final class ReschedulingCheck {
     /** Returns whether the volume's node affinity allows this worker and no other worker. */
     public static boolean isOnlyOn(PersistentVolume volume, String machine, List<Node> nodes) {
         return nodes.stream()
-                .filter(n -> NodeFilter.reaches(volume, n))
+                .filter(n -> SchedulingPredicates.reaches(volume, n))
                 .map(ReschedulingCheck::name)
                 .toList()
                 .equals(List.of(machine));
     }
 
     private boolean pinsPod(PersistentVolume volume) {
-        return !others.isEmpty() && others.stream().noneMatch(n -> NodeFilter.reaches(volume, n));
+        return !others.isEmpty() && others.stream().noneMatch(n -> SchedulingPredicates.reaches(volume, n));
     }
 
     private String explain(Map<SchedulingObstacle, List<String>> excluded) {

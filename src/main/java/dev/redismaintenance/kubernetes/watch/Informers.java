@@ -2,7 +2,7 @@ package dev.redismaintenance.kubernetes.watch;
 
 import dev.redismaintenance.api.ProtectedCluster;
 import dev.redismaintenance.cluster.pod.PodFacts;
-import dev.redismaintenance.kubernetes.StoredReport;
+import dev.redismaintenance.kubernetes.StoredProtectedCluster;
 import dev.redismaintenance.kubernetes.node.NodeReader;
 import dev.redismaintenance.kubernetes.pod.StatefulSetFacts;
 import dev.redismaintenance.kubernetes.scheduling.NodeReducer;
@@ -60,14 +60,14 @@ public final class Informers {
     private final AtomicLong lastVersion = new AtomicLong();
     private final MaintenanceCache maintenanceCache = new MaintenanceCache();
     private final PodCache pods = new PodCache(this::podChanged);
-    private final ReducedCache<Node, Node> nodes =
-            new ReducedCache<>(Node::new, node -> Optional.of(NodeReducer.of(node)), this::nodeChanged);
-    private final ReducedCache<StatefulSet, StatefulSetFacts> sets =
-            new ReducedCache<>(StatefulSet::new, set -> Optional.of(StatefulSetFacts.of(set)), change -> {});
-    private final ReducedCache<Namespace, NamespaceFacts> askingNamespaces =
-            new ReducedCache<>(Namespace::new, NamespaceFacts::of, change -> {});
-    private final ReducedCache<ProtectedCluster, StoredReport> reports =
-            new ReducedCache<>(ProtectedCluster::new, resource -> Optional.of(StoredReport.of(resource)), change -> {});
+    private final CompactInformerStore<Node, Node> nodes =
+            new CompactInformerStore<>(Node::new, node -> Optional.of(NodeReducer.of(node)), this::nodeChanged);
+    private final CompactInformerStore<StatefulSet, StatefulSetFacts> sets =
+            new CompactInformerStore<>(StatefulSet::new, set -> Optional.of(StatefulSetFacts.of(set)), change -> {});
+    private final CompactInformerStore<Namespace, NamespaceAnnotations> askingNamespaces =
+            new CompactInformerStore<>(Namespace::new, NamespaceAnnotations::of, change -> {});
+    private final CompactInformerStore<ProtectedCluster, StoredProtectedCluster> reports = new CompactInformerStore<>(
+            ProtectedCluster::new, resource -> Optional.of(StoredProtectedCluster.of(resource)), change -> {});
     private final OptIns optIns = new OptIns(pods, sets, askingNamespaces, reports);
     private volatile Supplier<List<InformerState>> maintenances = List::of;
     private volatile BiConsumer<String, String> gatedPods = (namespace, pod) -> {};
@@ -112,8 +112,8 @@ public final class Informers {
      */
     public Informers(KubernetesClient client, List<String> namespaces, boolean automatic) {
         this.namespaces = List.copyOf(namespaces);
-        ReducedCache<ConfigMap, SnapshotVersion> snapshots =
-                new ReducedCache<>(ConfigMap::new, map -> Optional.of(SnapshotVersion.of(map)), this::snapshotChanged);
+        CompactInformerStore<ConfigMap, SnapshotVersion> snapshots = new CompactInformerStore<>(
+                ConfigMap::new, map -> Optional.of(SnapshotVersion.of(map)), this::snapshotChanged);
         for (String namespace : namespaces.isEmpty() ? List.of("") : namespaces) {
             add(Kind.PODS, namespace, false, in(client.pods(), namespace), pods.cache());
             var maps = in(client.configMaps(), namespace).withLabel(SnapshotMap.LABEL);
@@ -166,7 +166,7 @@ public final class Informers {
             String namespace,
             boolean optional,
             FilterWatchListDeletable<T, ?, ?> source,
-            ReducedCache<T, ?> cache) {
+            CompactInformerStore<T, ?> cache) {
         Optional<String> scope = Optional.of(namespace).filter(name -> !name.isEmpty());
         InformerState initial = new InformerState(kind.resource, scope, optional, InformerState.Phase.CONNECTING);
         informers.put(new Scope(kind, namespace), new RetryingInformer<>(initial, source, cache, executor));
@@ -230,7 +230,7 @@ public final class Informers {
         pod.ifPresent(name -> versions.keys().remove(about(namespace, name)));
     }
 
-    private void snapshotChanged(ReducedCache.Change<SnapshotVersion> change) {
+    private void snapshotChanged(CompactInformerStore.Change<SnapshotVersion> change) {
         changed(Kind.SNAPSHOTS, change.namespace());
         Stream.concat(change.before().stream(), change.after().stream())
                 .forEach(snapshot -> versions.keys().remove(about(change.namespace(), snapshot.pod())));
@@ -277,7 +277,7 @@ public final class Informers {
      * Counts only a changed cordon as a change. Workers are added, removed and updated all the time, but a running
      * maintenance depends only on their cordons.
      */
-    private void nodeChanged(ReducedCache.Change<Node> change) {
+    private void nodeChanged(CompactInformerStore.Change<Node> change) {
         if (change.before().filter(NodeReader::cordoned).isPresent()
                 != change.after().filter(NodeReader::cordoned).isPresent()) {
             changed(Kind.NODES, "");

@@ -3,8 +3,8 @@ package dev.redismaintenance.kubernetes.watch;
 import dev.redismaintenance.api.ProtectedClusterStatus;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.kubernetes.OptedInWorkload;
-import dev.redismaintenance.kubernetes.RepairRequest;
-import dev.redismaintenance.kubernetes.StoredReport;
+import dev.redismaintenance.kubernetes.PlacementRepairRequest;
+import dev.redismaintenance.kubernetes.StoredProtectedCluster;
 import dev.redismaintenance.kubernetes.pod.StatefulSetFacts;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -30,15 +30,15 @@ import java.util.stream.Stream;
  */
 public final class OptIns {
     private final PodCache pods;
-    private final ReducedCache<?, StatefulSetFacts> sets;
-    private final ReducedCache<?, NamespaceFacts> namespaces;
-    private final ReducedCache<?, StoredReport> reports;
+    private final CompactInformerStore<?, StatefulSetFacts> sets;
+    private final CompactInformerStore<?, NamespaceAnnotations> namespaces;
+    private final CompactInformerStore<?, StoredProtectedCluster> reports;
 
     OptIns(
             PodCache pods,
-            ReducedCache<?, StatefulSetFacts> sets,
-            ReducedCache<?, NamespaceFacts> namespaces,
-            ReducedCache<?, StoredReport> reports) {
+            CompactInformerStore<?, StatefulSetFacts> sets,
+            CompactInformerStore<?, NamespaceAnnotations> namespaces,
+            CompactInformerStore<?, StoredProtectedCluster> reports) {
         this.pods = pods;
         this.sets = sets;
         this.namespaces = namespaces;
@@ -53,7 +53,10 @@ public final class OptIns {
     public boolean byWorkload(String namespace, PodFacts pod) {
         boolean orphan = pod.reach().controller().isEmpty();
         return pod.reach().automatic()
-                || pod.reach().statefulSet().filter(set -> hasOptedIn(namespace, set)).isPresent()
+                || pod.reach()
+                        .statefulSet()
+                        .filter(set -> hasOptedIn(namespace, set))
+                        .isPresent()
                 || (orphan
                         && record(namespace, OptedInWorkload.nameOf(pod)).isPresent()
                         && hasOptedIn(namespace, OptedInWorkload.nameOf(pod)));
@@ -64,7 +67,10 @@ public final class OptIns {
      * servers, because the webhook must not hold the application pods of the namespace.
      */
     public boolean byNamespace(String namespace, PodFacts pod) {
-        return namespaces.get("", namespace).flatMap(NamespaceFacts::automatic).orElse(false)
+        return namespaces
+                        .get("", namespace)
+                        .flatMap(NamespaceAnnotations::automatic)
+                        .orElse(false)
                 && pods.looksLikeServer(namespace, pod);
     }
 
@@ -73,7 +79,7 @@ public final class OptIns {
         return reportOf(namespace, pod).isPresent();
     }
 
-    public Optional<StoredReport> reportOf(String namespace, PodFacts pod) {
+    public Optional<StoredProtectedCluster> reportOf(String namespace, PodFacts pod) {
         return reports(namespace).stream()
                 .filter(report -> report.workloads().stream()
                         .anyMatch(workload -> workload.name().equals(OptedInWorkload.nameOf(pod))))
@@ -133,7 +139,7 @@ public final class OptIns {
     }
 
     /** Returns the names of the StatefulSets that have opted in, by namespace. */
-    public Map<String, Set<String>> askingSets() {
+    public Map<String, Set<String>> optedInStatefulSets() {
         Map<String, Set<String>> asking = new HashMap<>(sets.names(StatefulSetFacts::automatic));
         for (String namespace : reportedNamespaces()) {
             setsWithInheritedOptIn(namespace)
@@ -154,7 +160,7 @@ public final class OptIns {
      * Returns the names of the pods that have opted in by their own annotation, by their namespace, or as orphans of a
      * StatefulSet that had opted in. The result is grouped by namespace.
      */
-    public Map<String, Set<String>> askingPods() {
+    public Map<String, Set<String>> optedInPods() {
         Map<String, Set<String>> asking =
                 new HashMap<>(pods.names(pod -> pod.reach().automatic()));
         pods.names(pod -> pod.reach().controller().isEmpty())
@@ -178,9 +184,9 @@ public final class OptIns {
         return reports.names(report -> true).keySet();
     }
 
-    public List<StoredReport> reports(String namespace) {
+    public List<StoredProtectedCluster> reports(String namespace) {
         return reports.in(namespace).values().stream()
-                .sorted(Comparator.comparing(StoredReport::name))
+                .sorted(Comparator.comparing(StoredProtectedCluster::name))
                 .toList();
     }
 
@@ -204,7 +210,10 @@ public final class OptIns {
      * that has opted out explicitly, with the value "false", is not returned.
      */
     public List<OptedInWorkload> formerWorkloads(String namespace) {
-        if (!namespaces.get("", namespace).flatMap(NamespaceFacts::automatic).orElse(true)) {
+        if (!namespaces
+                .get("", namespace)
+                .flatMap(NamespaceAnnotations::automatic)
+                .orElse(true)) {
             return List.of();
         }
         Map<String, List<PodFacts>> byName = pods.in(namespace).stream()
@@ -228,12 +237,13 @@ public final class OptIns {
      * Returns a request for each cluster whose placement repair has steps to take, or stored progress to clear. Usually
      * there is no such cluster, and this method then reads no pods.
      */
-    public List<RepairRequest> repairRequests(String namespace) {
-        List<StoredReport> due =
-                reports(namespace).stream().filter(StoredReport::needsPass).toList();
+    public List<PlacementRepairRequest> repairRequests(String namespace) {
+        List<StoredProtectedCluster> due = reports(namespace).stream()
+                .filter(StoredProtectedCluster::needsPass)
+                .toList();
         List<OptedInWorkload> all = due.isEmpty() ? List.of() : workloads(namespace);
         return due.stream()
-                .map(report -> RepairRequest.of(report, all, pods.in(namespace)))
+                .map(report -> PlacementRepairRequest.of(report, all, pods.in(namespace)))
                 .toList();
     }
 
@@ -247,7 +257,7 @@ public final class OptIns {
                 .orElseGet(() -> own.stream()
                         .flatMap(pod -> pod.reach().placement().stream())
                         .findFirst())
-                .or(() -> namespaces.get("", namespace).flatMap(NamespaceFacts::placement));
+                .or(() -> namespaces.get("", namespace).flatMap(NamespaceAnnotations::placement));
     }
 
     private Optional<OptedInWorkload> workload(String namespace, String name, List<PodFacts> own) {

@@ -2,7 +2,7 @@ package dev.redismaintenance.kubernetes.watch;
 
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.pod.Reach;
-import dev.redismaintenance.kubernetes.PodHistory;
+import dev.redismaintenance.kubernetes.PodChangeListener;
 import dev.redismaintenance.kubernetes.PodQuery;
 import dev.redismaintenance.kubernetes.pod.AtRiskLabel;
 import dev.redismaintenance.kubernetes.pod.AutomaticOptIn;
@@ -23,14 +23,15 @@ import java.util.stream.Stream;
 
 /**
  * Caches the pods that can affect a maintenance, as the informers report them. A pod is "recognised" if
- * {@link ServerPods} finds a sign of Redis or of this operator on it. A pod is "followed" if a maintenance has asked
+ * {@link RedisPodDetector} finds a sign of Redis or of this operator on it. A pod is "followed" if a maintenance has asked
  * for it by name or by controller. The cache also keeps pods whose anti-affinity can restrict other pods. Only a change
  * of a recognised or followed pod is reported to the listener.
  */
 public final class PodCache {
-    private final ReducedCache<Pod, Entry> cache = new ReducedCache<>(Pod::new, this::keep, this::changed);
+    private final CompactInformerStore<Pod, Entry> cache =
+            new CompactInformerStore<>(Pod::new, this::keep, this::changed);
     private final Listener listener;
-    private final List<PodHistory> histories = new CopyOnWriteArrayList<>();
+    private final List<PodChangeListener> histories = new CopyOnWriteArrayList<>();
 
     /**
      * The pods whose cached state is older than their state in the API server. Each write of a pod stores a new
@@ -87,11 +88,11 @@ public final class PodCache {
         this.listener = listener;
     }
 
-    ReducedCache<Pod, Entry> cache() {
+    CompactInformerStore<Pod, Entry> cache() {
         return cache;
     }
 
-    public void tell(PodHistory receiver) {
+    public void tell(PodChangeListener receiver) {
         histories.add(receiver);
     }
 
@@ -235,7 +236,7 @@ public final class PodCache {
 
     /** Returns whether the pod is recognised or followed. */
     boolean matters(Pod pod) {
-        return ServerPods.recognised(pod) || followed(pod);
+        return RedisPodDetector.recognised(pod) || followed(pod);
     }
 
     private boolean followed(Pod pod) {
@@ -254,21 +255,21 @@ public final class PodCache {
         boolean server = matters(pod);
         versions.compute(
                 PodName.of(pod), (name, before) -> server ? pod.getMetadata().getResourceVersion() : null);
-        boolean avoidsOthers = ServerPods.avoidsOthers(pod);
+        boolean avoidsOthers = RedisPodDetector.avoidsOthers(pod);
         return server || avoidsOthers
                 ? Optional.of(new Entry(
                         PodReader.read(pod),
-                        ServerPods.recognised(pod),
+                        RedisPodDetector.recognised(pod),
                         avoidsOthers,
                         server,
                         AtRiskLabel.isOn(pod),
-                        ServerPods.looksLikeServer(pod),
+                        RedisPodDetector.looksLikeServer(pod),
                         AutomaticOptIn.choice(pod.getMetadata()).equals(Optional.of(false)),
                         server ? Map.copyOf(Selectors.labels(pod)) : Map.of()))
                 : Optional.empty();
     }
 
-    private void changed(ReducedCache.Change<Entry> change) {
+    private void changed(CompactInformerStore.Change<Entry> change) {
         if (change.after().isEmpty()) {
             versions.remove(new PodName(change.namespace(), change.name()));
         }

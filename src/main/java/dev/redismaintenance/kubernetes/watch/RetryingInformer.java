@@ -68,7 +68,7 @@ final class RetryingInformer<T extends HasMetadata> {
 
     private final InformerState initial;
     private final FilterWatchListDeletable<T, ?, ?> source;
-    private final ReducedCache<T, ?> cache;
+    private final CompactInformerStore<T, ?> cache;
     private final ScheduledExecutorService executor;
     private final Timing timing;
     private final CountDownLatch attempted = new CountDownLatch(1);
@@ -92,7 +92,7 @@ final class RetryingInformer<T extends HasMetadata> {
     RetryingInformer(
             InformerState initial,
             FilterWatchListDeletable<T, ?, ?> source,
-            ReducedCache<T, ?> cache,
+            CompactInformerStore<T, ?> cache,
             ScheduledExecutorService executor) {
         this(initial, source, cache, executor, Timing.DEFAULT);
     }
@@ -100,7 +100,7 @@ final class RetryingInformer<T extends HasMetadata> {
     RetryingInformer(
             InformerState initial,
             FilterWatchListDeletable<T, ?, ?> source,
-            ReducedCache<T, ?> cache,
+            CompactInformerStore<T, ?> cache,
             ScheduledExecutorService executor,
             Timing timing) {
         this.timing = timing;

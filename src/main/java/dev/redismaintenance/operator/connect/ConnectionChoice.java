@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
  * Who says how the servers are reached? The request; else the annotation of its pod, and while that is away or says nothing, of
  * another pod of its cluster; else that of their StatefulSets. Port and TLS that whoever speaks leaves out are taken from the pod's
  * spec where it says them plainly; else they are 6379 and plain text. Without {@code auth},
- * {@link FoundPasswords} logs in.
+ * {@link PodPasswordLogins} logs in.
  *
  * @param spec    complete, its port is set
  * @param source  who speaks, in words; empty where nobody does
@@ -33,7 +33,7 @@ import java.util.stream.Collectors;
  * @param guessed whether nobody says the port, and the pod's spec does not either
  * @param unread  an annotation that may not be read, in words
  * @param hasPort whoever speaks has said {@code port}
- * @param hasTls  whoever speaks has said {@code tls}; else {@link FoundTls} finds the certificates
+ * @param hasTls  whoever speaks has said {@code tls}; else {@link PodCertificateLogins} finds the certificates
  * @param bearer  what has or would get the annotation, as arguments of kubectl; empty where the request speaks
  */
 public record ConnectionChoice(ConnectionSpec spec, Optional<String> source, String where, boolean guessed, Optional<String> unread,

@@ -1,8 +1,8 @@
 package dev.redismaintenance.operator.connect;
 
 import dev.redismaintenance.api.AuthSpec;
-import dev.redismaintenance.kubernetes.PodHints;
-import dev.redismaintenance.kubernetes.PodHints.Login;
+import dev.redismaintenance.kubernetes.PodFailureHints;
+import dev.redismaintenance.kubernetes.PodFailureHints.Login;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Trouble;
 import dev.redismaintenance.server.ServerException;
@@ -19,7 +19,7 @@ public final class ConnectionDiagnosis {
     private ConnectionDiagnosis() {}
 
     /** Explains a pod whose server does not run. */
-    public static Trouble notRunning(String pod, PodHints hints) {
+    public static Trouble notRunning(String pod, PodFailureHints hints) {
         String waiting = hints.pending().map(why -> ": " + why).orElse("");
         return hints.failing()
                 .map(why -> new Trouble(Reason.PodFailing, why))
@@ -27,11 +27,11 @@ public final class ConnectionDiagnosis {
     }
 
     /** @param tried the connection settings that failed */
-    public static Trouble of(ServerException e, ConnectionChoice tried, PodHints hints) {
+    public static Trouble of(ServerException e, ConnectionChoice tried, PodFailureHints hints) {
         if (e.kind() == Kind.Unreachable && hints.failing().isPresent()) {
             return new Trouble(Reason.PodFailing, hints.failing().get());
         }
-        if (FoundPasswords.explains(e)) {
+        if (PodPasswordLogins.explains(e)) {
             return new Trouble(Reason.AuthenticationFailed, e.getMessage());
         }
         Trouble trouble = tried.trouble(e);
@@ -45,7 +45,8 @@ public final class ConnectionDiagnosis {
         Optional<String> secret = hints.password()
                 .filter(login -> e.kind() == Kind.AuthenticationFailed)
                 .map(login -> password(login, tried));
-        return new Trouble(trouble.reason(), secret.map(step -> e.getMessage() + step).orElse(trouble.message()));
+        return new Trouble(
+                trouble.reason(), secret.map(step -> e.getMessage() + step).orElse(trouble.message()));
     }
 
     private static String mesh(int port, Optional<String> container) {

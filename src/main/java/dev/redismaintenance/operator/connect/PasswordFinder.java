@@ -5,7 +5,7 @@ import dev.redismaintenance.server.ConnectionSettings;
 import java.util.function.LongSupplier;
 
 /**
- * Creates a {@link FoundPasswords} for each observation. The observations share only the memory of which login and
+ * Creates a {@link PodPasswordLogins} for each observation. The observations share only the memory of which login and
  * which certificates each pod has accepted.
  */
 public final class PasswordFinder {
@@ -21,8 +21,8 @@ public final class PasswordFinder {
         this.acceptedTls = new AcceptedCredentials<>(nanoTime);
     }
 
-    public FoundPasswords in(String namespace) {
-        return new FoundPasswords(kubernetes, namespace, accepted, acceptedTls, nanoTime);
+    public PodPasswordLogins in(String namespace) {
+        return new PodPasswordLogins(kubernetes, namespace, accepted, acceptedTls, nanoTime);
     }
 
     /** Forgets the passwords and TLS keys that have not been used for {@link AcceptedCredentials#UNUSED}. */

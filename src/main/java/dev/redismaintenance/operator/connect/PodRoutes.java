@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 public final class PodRoutes implements Routes {
     private final Kubernetes kubernetes;
     private final String namespace;
-    private final FoundPasswords passwords;
+    private final PodPasswordLogins passwords;
     private final Route cluster;
     private final Optional<PodFacts> settingsSource;
     private final Map<List<Object>, Route> own = new HashMap<>();
@@ -37,7 +37,11 @@ public final class PodRoutes implements Routes {
      *     come from the NodeMaintenance
      */
     public PodRoutes(
-            Kubernetes kubernetes, String namespace, FoundPasswords passwords, Route cluster, List<PodFacts> settingsSources) {
+            Kubernetes kubernetes,
+            String namespace,
+            PodPasswordLogins passwords,
+            Route cluster,
+            List<PodFacts> settingsSources) {
         this.kubernetes = kubernetes;
         this.namespace = namespace;
         this.passwords = passwords;
@@ -50,7 +54,8 @@ public final class PodRoutes implements Routes {
     @Override
     public synchronized Route of(PodFacts pod) {
         boolean differs = pod.connection().isPresent()
-                && settingsSource.filter(other -> !other.connection().equals(pod.connection()))
+                && settingsSource
+                        .filter(other -> !other.connection().equals(pod.connection()))
                         .isPresent();
         return complete(differs ? ownRoute(pod) : cluster, pod);
     }
@@ -88,7 +93,8 @@ public final class PodRoutes implements Routes {
     private boolean mayNeedOtherSettings(PodFacts pod) {
         return pod.ready()
                 && pod.connection().isEmpty()
-                && settingsSource.filter(other ->
+                && settingsSource
+                        .filter(other ->
                                 !other.reach().controller().equals(pod.reach().controller())
                                         || (other.connection().isPresent()
                                                 && !other.revision().equals(pod.revision())))
@@ -132,7 +138,7 @@ public final class PodRoutes implements Routes {
     }
 
     /** Fails every query without contacting the server, because the connection settings cannot be used. */
-    private record Unusable(Exception cause) implements Logins {
+    private record Unusable(Exception cause) implements LoginStrategy {
         @Override
         public NodeReport ask(PodFacts pod, Endpoint server, Question question) throws ServerException {
             throw new ServerException(ServerException.Kind.SettingsInvalid, cause.getMessage(), cause);

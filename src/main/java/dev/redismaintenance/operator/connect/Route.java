@@ -10,7 +10,7 @@ import dev.redismaintenance.server.Endpoint;
  * @param settings the same settings with the values of their Secrets
  * @param logins adds the credentials that are found in the spec of the server's pod
  */
-public record Route(ConnectionChoice chosen, ConnectionSettings settings, Logins logins) {
+public record Route(ConnectionChoice chosen, ConnectionSettings settings, LoginStrategy logins) {
 
     public Endpoint to(String host, int port) {
         return new Endpoint(host, port, settings);

@@ -1,13 +1,13 @@
 package dev.redismaintenance.operator.drains;
 
-import dev.redismaintenance.cluster.pod.LeaveRequest;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.pod.ScaleDown;
+import dev.redismaintenance.cluster.pod.StopRequest;
 import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.ProtectedPods;
-import dev.redismaintenance.operator.observe.ShardSurvey;
+import dev.redismaintenance.operator.observe.WebhookShardObserver;
 import dev.redismaintenance.operator.report.EventReason;
 import dev.redismaintenance.operator.resource.DeletionRequest;
 import dev.redismaintenance.operator.resource.MaintenanceRequest;
@@ -34,7 +34,11 @@ import org.slf4j.LoggerFactory;
  * also holds if the API server calls the webhook again after a conflict.
  */
 public record DeletionCheck(
-        ProtectedPods pods, Kubernetes kubernetes, ShardSurvey shards, LeaveRequestRecorder requests, Clock clock) {
+        ProtectedPods pods,
+        Kubernetes kubernetes,
+        WebhookShardObserver shards,
+        StopRequestRecorder requests,
+        Clock clock) {
 
     /**
      * The longest wait for a failover. Together with the last check, a deletion is delayed for less than the ten
@@ -121,7 +125,7 @@ public record DeletionCheck(
     }
 
     private boolean hasFailed(MaintenanceRequest m) {
-        boolean scaleDown = m.requestedBy().equals(Optional.of(LeaveRequest.Kind.ScaleDown));
+        boolean scaleDown = m.requestedBy().equals(Optional.of(StopRequest.Kind.ScaleDown));
         Instant end = m.deletion().orElseThrow().at().plus(scaleDown ? LONGEST_SCALE_DOWN : LONGEST_WAIT);
         return m.stage().stalled() || !clock.instant().isBefore(end);
     }
@@ -131,7 +135,7 @@ public record DeletionCheck(
         DeletionPlanner planner = DeletionPlanner.of(s).orElseThrow();
         if (own.isEmpty() && (planner.replacement().isPresent() || planner.mayBePromoted())) {
             PodFacts pod = s.pod().orElseThrow();
-            new AutomaticMaintenances(kubernetes, request.namespace())
+            new AutomaticMaintenanceCreator(kubernetes, request.namespace())
                     .createForPod(
                             pod,
                             kind(request),
@@ -194,7 +198,7 @@ public record DeletionCheck(
     /**
      * Answers a scale-down that would lose something, and explains the answer in an event. The event is needed, because
      * the StatefulSet controller shows no warning of a webhook, and its own events soon name outdated causes
-     * ({@link HeldUpdates}).
+     * ({@link HeldUpdateRetrier}).
      */
     private AdmissionResponse answer(Disruption request, PodFacts pod, ScaleDownLoss loss) {
         if (!loss.forGood()) {
@@ -202,7 +206,7 @@ public record DeletionCheck(
             return AdmissionResponse.warning(loss.message());
         }
         String message = "The scale-down waits for pod " + pod.name() + " because " + loss.message();
-        publish(request, pod, EventReason.ScaleDownHeld.event(message, HeldUpdates.occasion(clock.instant())));
+        publish(request, pod, EventReason.ScaleDownHeld.event(message, HeldUpdateRetrier.occasion(clock.instant())));
         return refusal(request, loss.message());
     }
 
@@ -236,7 +240,7 @@ public record DeletionCheck(
      */
     private AdmissionResponse refusal(Disruption request, String cause) {
         pods.find(request.namespace(), request.pod())
-                .ifPresent(pod -> requests.record(request.namespace(), pod, LeaveRequest.Kind.ScaleDown));
+                .ifPresent(pod -> requests.record(request.namespace(), pod, StopRequest.Kind.ScaleDown));
         return AdmissionResponse.waits(request.pod(), cause, false);
     }
 
@@ -244,11 +248,11 @@ public record DeletionCheck(
         return "pod " + request.pod() + " stops without a handover, because " + cause;
     }
 
-    private static LeaveRequest.Kind kind(Disruption request) {
+    private static StopRequest.Kind kind(Disruption request) {
         return switch (request.kind()) {
-            case CONTROLLER_DELETION -> LeaveRequest.Kind.ScaleDown;
-            case RESIZE -> LeaveRequest.Kind.Resize;
-            default -> LeaveRequest.Kind.Deletion;
+            case CONTROLLER_DELETION -> StopRequest.Kind.ScaleDown;
+            case RESIZE -> StopRequest.Kind.Resize;
+            default -> StopRequest.Kind.Deletion;
         };
     }
 }

@@ -2,14 +2,14 @@ package dev.redismaintenance.operator.drains;
 
 import dev.redismaintenance.api.EvictPods;
 import dev.redismaintenance.api.NodeMaintenance;
-import dev.redismaintenance.cluster.pod.LeaveRequest;
 import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.pod.StopRequest;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.PodQuery;
 import dev.redismaintenance.operator.memory.DrainMemory;
-import dev.redismaintenance.operator.resource.Automatic;
-import dev.redismaintenance.operator.resource.Intent;
+import dev.redismaintenance.operator.resource.AutomaticMaintenance;
+import dev.redismaintenance.operator.resource.MaintenanceIntent;
 import dev.redismaintenance.operator.resource.MaintenanceRequest;
 import dev.redismaintenance.plan.DrainTarget;
 import dev.redismaintenance.plan.machine.DrainAction;
@@ -35,7 +35,7 @@ record DrainActionRunner(Kubernetes kubernetes, String namespace, boolean webhoo
     }
 
     private void begin(DrainAction.Begin begin) throws KubernetesException {
-        AutomaticMaintenances maintenances = new AutomaticMaintenances(kubernetes, namespace);
+        AutomaticMaintenanceCreator maintenances = new AutomaticMaintenanceCreator(kubernetes, namespace);
         String name = begin.target().name();
         if (begin.target() instanceof DrainTarget.Worker) {
             maintenances.createForWorker(name, begin.why(), webhook, begin.deadline());
@@ -44,18 +44,20 @@ record DrainActionRunner(Kubernetes kubernetes, String namespace, boolean webhoo
         // Read the pod again, because a drain may have asked for it since it was cached. A maintenance for a single pod
         // must not be labelled as a drain, because nothing would ever end it.
         Optional<PodFacts> pod = pod(name);
-        Optional<LeaveRequest.Kind> kind = pod.flatMap(found -> found.leave().request())
-                .map(LeaveRequest::kind)
-                .filter(last -> last == LeaveRequest.Kind.Eviction || last == LeaveRequest.Kind.Update);
+        Optional<StopRequest.Kind> kind = pod.flatMap(found -> found.leave().request())
+                .map(StopRequest::kind)
+                .filter(last -> last == StopRequest.Kind.Eviction || last == StopRequest.Kind.Update);
         if (kind.isPresent()) {
             maintenances.createForPod(
-                    pod.get(), kind.get(), Map.of(Automatic.POD_UID, pod.get().uid()));
+                    pod.get(),
+                    kind.get(),
+                    Map.of(AutomaticMaintenance.POD_UID, pod.get().uid()));
         }
     }
 
     private void end(DrainAction.End end) throws KubernetesException {
         NodeMaintenance m = maintenance(end.maintenance());
-        if (end.stay() && Intent.hasNodeName(m)) {
+        if (end.stay() && MaintenanceIntent.hasNodeName(m)) {
             m.getSpec().setEvictPods(EvictPods.Never);
             kubernetes.changeMaintenance(m);
         }
@@ -73,7 +75,7 @@ record DrainActionRunner(Kubernetes kubernetes, String namespace, boolean webhoo
     }
 
     private void delete(NodeMaintenance m, String why) throws KubernetesException {
-        kubernetes.annotateMaintenance(m, Automatic.ENDED, why);
+        kubernetes.annotateMaintenance(m, AutomaticMaintenance.ENDED, why);
         kubernetes.deleteMaintenance(m);
     }
 
@@ -89,7 +91,7 @@ record DrainActionRunner(Kubernetes kubernetes, String namespace, boolean webhoo
     private void withdraw(String name) throws KubernetesException {
         Optional<PodFacts> pod = pod(name);
         if (pod.isPresent()) {
-            kubernetes.recordLeaveRequest(namespace, pod.get(), Optional.empty());
+            kubernetes.recordStopRequest(namespace, pod.get(), Optional.empty());
         }
     }
 

@@ -6,7 +6,7 @@ import java.util.Set;
  * Tells the webhook which workloads fail closed, so that their pods cannot be stopped when a call of the webhook fails.
  */
 public interface FailClosedWorkloads {
-    /** Stands for {@link FailClosed#Never}. */
+    /** Stands for {@link FailClosedMode#Never}. */
     FailClosedWorkloads NONE = new FailClosedWorkloads() {
         @Override
         public Set<Workload> urgent() {

@@ -1,11 +1,11 @@
 package dev.redismaintenance.operator.drains;
 
-import dev.redismaintenance.cluster.pod.LeaveRequest;
 import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.pod.StopRequest;
 import dev.redismaintenance.operator.resource.MaintenanceRequest;
 import dev.redismaintenance.plan.ClusterId;
-import dev.redismaintenance.plan.Scope;
-import dev.redismaintenance.plan.machine.LeaveRequests;
+import dev.redismaintenance.plan.MaintenanceScope;
+import dev.redismaintenance.plan.machine.StopRequests;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -16,7 +16,7 @@ import java.util.Set;
  * the next attempt finds the pods ready to stop, and slots do not move out and back each time. A drain that has evicted
  * all its pods does not count as paused, because the recorded requests disappear with the pods.
  */
-record PausedDrains(LeaveRequests requests, RunningDrains running) {
+record PausedDrains(StopRequests requests, AutomaticMaintenanceProgress running) {
     /**
      * How long a maintenance that has copied data is kept. With its defaults, cluster-autoscaler pauses for 3 minutes
      * after a failure, and may then need 10 minutes to choose the worker again.
@@ -46,7 +46,7 @@ record PausedDrains(LeaveRequests requests, RunningDrains running) {
                 && pod.isOn(worker.spec().getNodeName())
                 && pod.leave()
                         .request()
-                        .filter(request -> request.kind() == LeaveRequest.Kind.Drain)
+                        .filter(request -> request.kind() == StopRequest.Kind.Drain)
                         .isPresent();
     }
 
@@ -55,7 +55,7 @@ record PausedDrains(LeaveRequests requests, RunningDrains running) {
      * because the operator would evict the pod, and the scheduler could put it back on the same worker.
      */
     private boolean movesPod(MaintenanceRequest m) {
-        return m.parts(running.all()).stream().anyMatch(own -> own.scope() == Scope.MOVE);
+        return m.parts(running.all()).stream().anyMatch(own -> own.scope() == MaintenanceScope.MOVE);
     }
 
     /**

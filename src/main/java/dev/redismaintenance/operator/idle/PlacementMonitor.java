@@ -15,7 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reports the workers whose pods {@link AtRiskPods} has labelled, and removes the labels once their cluster survives
+ * Reports the workers whose pods {@link PlacementRiskLabeler} has labelled, and removes the labels once their cluster survives
  * the failure of any one worker again. It keeps no state, so every operator process reports the same workers, also
  * after a restart. It makes no request while no pod is labelled.
  *
@@ -47,7 +47,7 @@ public record PlacementMonitor(
                                 LOG.debug("the placement of pod {}/{} is unknown: {}", namespace, pod, why.message()));
                 seen.view().all().forEach(m -> checked.add(m.name()));
                 if (!inMaintenance(seen.view())) {
-                    new AtRiskPods(kubernetes, namespace).refresh(seen.view());
+                    new PlacementRiskLabeler(kubernetes, namespace).refresh(seen.view());
                 }
             }
         }

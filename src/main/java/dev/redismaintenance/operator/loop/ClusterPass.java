@@ -3,9 +3,9 @@ package dev.redismaintenance.operator.loop;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.operator.memory.ClusterMemory;
 import dev.redismaintenance.operator.memory.KnownClusters;
-import dev.redismaintenance.operator.memory.ServerAnswers;
+import dev.redismaintenance.operator.memory.ServerAnswerCache;
 import dev.redismaintenance.operator.observe.Observer;
-import dev.redismaintenance.operator.resource.Intent;
+import dev.redismaintenance.operator.resource.MaintenanceIntent;
 import dev.redismaintenance.plan.Trouble;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -24,25 +24,25 @@ import java.util.stream.Stream;
  * any call, and a new process then continues from what it observes. A pass that finds nothing new writes nothing.
  */
 record ClusterPass(
-        WishReader reader,
-        PlanCheck check,
-        PodLoop pods,
+        PodDecisionInputReader reader,
+        StaleCacheCheck check,
+        PodPlanExecutor pods,
         Supplier<PodEvictor> evictors,
-        RepairLoop repairs,
+        PlacementRepairReconciler repairs,
         OperatorSettings settings) {
 
     /** @param resources the NodeMaintenances of the cluster's pods */
-    void run(Pass pass, ClusterMemory cluster, List<Reconciliation> resources, PassResult result) {
+    void run(PassContext pass, ClusterMemory cluster, List<MaintenanceInPass> resources, PassResult result) {
         // 1. Observe. The pass reads the cluster only once, however many pods are in maintenance.
-        ServerAnswers answers = new ServerAnswers();
+        ServerAnswerCache answers = new ServerAnswerCache();
         Observer.Round round = reader.survey().observer().begin(pass.requests(), pass.now(), answers);
-        Stream<Reconciliation> workers = pass.all().stream()
-                .filter(m -> Intent.hasNodeName(m) && Intent.wants(m))
-                .map(m -> Reconciliation.of(pass, m));
-        Map<String, Reconciliation> byRequest = new HashMap<>();
-        List<Wish> wishes = new ArrayList<>();
-        for (Reconciliation r : Stream.concat(resources.stream(), workers).toList()) {
-            for (Wish wish : result.attempt(r, () -> Optional.of(observe(r, cluster, round, result)))
+        Stream<MaintenanceInPass> workers = pass.all().stream()
+                .filter(m -> MaintenanceIntent.hasNodeName(m) && MaintenanceIntent.wants(m))
+                .map(m -> MaintenanceInPass.of(pass, m));
+        Map<String, MaintenanceInPass> byRequest = new HashMap<>();
+        List<PodDecisionInput> wishes = new ArrayList<>();
+        for (MaintenanceInPass r : Stream.concat(resources.stream(), workers).toList()) {
+            for (PodDecisionInput wish : result.attempt(r, () -> Optional.of(observe(r, cluster, round, result)))
                     .orElse(List.of())) {
                 byRequest.put(wish.asked().uid(), r);
                 wishes.add(wish);
@@ -85,10 +85,10 @@ record ClusterPass(
      * each pod, and a drain has to wait until its last pod is released.
      */
     private void carryOut(
-            List<PodPlan> plans, Map<String, Reconciliation> byRequest, PodEvictor evictor, PassResult result) {
+            List<PodPlan> plans, Map<String, MaintenanceInPass> byRequest, PodEvictor evictor, PassResult result) {
         List<PodPlan> toReport = new ArrayList<>();
         for (PodPlan pod : plans) {
-            Reconciliation r = byRequest.get(pod.asked().uid());
+            MaintenanceInPass r = byRequest.get(pod.asked().uid());
             if (pod.asked().isSaved()) {
                 result.attempt(r, () -> Optional.of(pods.labelEarly(r, pod))).ifPresent(toReport::add);
             } else {
@@ -96,20 +96,21 @@ record ClusterPass(
             }
         }
         for (PodPlan pod : toReport) {
-            Reconciliation r = byRequest.get(pod.asked().uid());
+            MaintenanceInPass r = byRequest.get(pod.asked().uid());
             result.finish(r, () -> pods.carryOut(r, pod, evictor));
         }
     }
 
-    private List<Wish> observe(Reconciliation r, ClusterMemory cluster, Observer.Round round, PassResult result)
+    private List<PodDecisionInput> observe(
+            MaintenanceInPass r, ClusterMemory cluster, Observer.Round round, PassResult result)
             throws KubernetesException {
         if (!r.request().isOfWorker()) {
             return observePod(r, round, result).stream().toList();
         }
-        List<Wish> wishes = new ArrayList<>();
+        List<PodDecisionInput> wishes = new ArrayList<>();
         KnownClusters known = r.namespace().clusters();
-        for (String pod :
-                LeftOutPods.of(reader.kubernetes(), r.request(), r.pass().requests())) {
+        for (String pod : PodsWithoutMaintenance.of(
+                reader.kubernetes(), r.request(), r.pass().requests())) {
             if (known.passOf(pod).equals(cluster)) {
                 reader.readHeld(r, pod, cluster, round)
                         .ifPresentOrElse(
@@ -119,14 +120,14 @@ record ClusterPass(
         return List.copyOf(wishes);
     }
 
-    private Optional<Wish> observePod(Reconciliation r, Observer.Round round, PassResult result)
+    private Optional<PodDecisionInput> observePod(MaintenanceInPass r, Observer.Round round, PassResult result)
             throws KubernetesException {
         r.memory().pods().add(r.request().pod());
         Optional<Trouble> refusal = Supported.option(r.request(), settings.overrideGates());
         try {
             if (refusal.isEmpty()) {
                 r.lease().renew();
-                Optional<Wish> wish = reader.read(r, round);
+                Optional<PodDecisionInput> wish = reader.read(r, round);
                 if (wish.isEmpty()) {
                     result.wake(r.namespace().itemOf(r.resource()));
                 }

@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
  * <li>{@link PodDecider} decides for one request after the other. The safety checks make a request wait only for
  *     requests that are ahead of it.</li>
  * <li>The step or the release of one pod can invalidate a later decision that is based on the same observation
- *     ({@link Effect}). The later decision is then deferred to the next pass, where it moves up in the order.</li>
+ *     ({@link StepImpact}). The later decision is then deferred to the next pass, where it moves up in the order.</li>
  * </ol>
  */
 final class ClusterPlanner {
@@ -31,8 +31,8 @@ final class ClusterPlanner {
      * The order of the decisions. Released maintenances come first, because a release that has become unsafe must be
      * withdrawn at once. Primaries that are being deleted come next, because they have only seconds to fail over.
      */
-    private static final Comparator<Wish> ORDER = Comparator.comparing(
-                    (Wish w) -> !w.asked().releases())
+    private static final Comparator<PodDecisionInput> ORDER = Comparator.comparing(
+                    (PodDecisionInput w) -> !w.asked().releases())
             .thenComparing(w -> DeletionPlanner.of(w.situation())
                     .filter(DeletionPlanner::isPrimary)
                     .isEmpty())
@@ -50,7 +50,8 @@ final class ClusterPlanner {
                     (PodPlan plan) -> plan.effect().isPresent())
             .thenComparing(ClusterPlanner::ends)
             .thenComparing(
-                    plan -> plan.effect().map(Effect::kind).orElse(Effect.Kind.OWN_POD), Comparator.reverseOrder())
+                    plan -> plan.effect().map(StepImpact::kind).orElse(StepImpact.Kind.OWN_POD),
+                    Comparator.reverseOrder())
             .thenComparing(PodPlan::name);
 
     private ClusterPlanner() {}
@@ -63,10 +64,10 @@ final class ClusterPlanner {
      */
     record Plan(List<PodPlan> pods, Map<String, RuntimeException> errors) {}
 
-    static Plan plan(List<Wish> wishes, OperatorSettings settings) {
+    static Plan plan(List<PodDecisionInput> wishes, OperatorSettings settings) {
         List<PodPlan> plans = new ArrayList<>();
         Map<String, RuntimeException> errors = new HashMap<>();
-        for (Wish wish : wishes.stream().sorted(ORDER).toList()) {
+        for (PodDecisionInput wish : wishes.stream().sorted(ORDER).toList()) {
             try {
                 plans.add(planNext(plans, wish, settings));
             } catch (RuntimeException e) {
@@ -78,10 +79,10 @@ final class ClusterPlanner {
         return new Plan(plans, errors);
     }
 
-    private static PodPlan planNext(List<PodPlan> ahead, Wish next, OperatorSettings settings) {
-        Wish wish = withoutEndingPeers(ahead, next);
+    private static PodPlan planNext(List<PodPlan> ahead, PodDecisionInput next, OperatorSettings settings) {
+        PodDecisionInput wish = withoutEndingPeers(ahead, next);
         PodDecision decided = new PodDecider(wish, settings).decide();
-        Optional<Effect> effect = Effect.of(wish, decided.decision());
+        Optional<StepImpact> effect = StepImpact.of(wish, decided.decision());
         boolean conflicts = effect.isPresent()
                 && ahead.stream().flatMap(other -> other.effect().stream()).anyMatch(effect.get()::conflictsWith);
         PodPlan plan = new PodPlan(wish, decided, effect);
@@ -92,7 +93,7 @@ final class ClusterPlanner {
      * Removes the maintenances that end earlier in this pass from the situation. The last maintenance to end is
      * responsible for the placement of the cluster, so it must know that it is the last.
      */
-    private static Wish withoutEndingPeers(List<PodPlan> ahead, Wish wish) {
+    private static PodDecisionInput withoutEndingPeers(List<PodPlan> ahead, PodDecisionInput wish) {
         Set<String> ended =
                 ahead.stream().filter(ClusterPlanner::ends).map(PodPlan::name).collect(Collectors.toSet());
         Situation s = wish.situation();
@@ -117,6 +118,6 @@ final class ClusterPlanner {
                 && plan.effect().isPresent()
                 && all.stream()
                         .flatMap(other -> other.effect().stream())
-                        .anyMatch(effect -> effect.kind() == Effect.Kind.FAILOVER);
+                        .anyMatch(effect -> effect.kind() == StepImpact.Kind.FAILOVER);
     }
 }

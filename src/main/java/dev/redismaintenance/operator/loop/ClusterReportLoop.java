@@ -6,11 +6,11 @@ import dev.redismaintenance.cluster.text.TimeText;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.PodQuery;
-import dev.redismaintenance.operator.memory.ServerAnswers;
+import dev.redismaintenance.operator.memory.ServerAnswerCache;
 import dev.redismaintenance.operator.observe.ClusterOverview;
 import dev.redismaintenance.operator.report.ClusterReport;
-import dev.redismaintenance.operator.resource.Intent;
-import dev.redismaintenance.operator.resource.Reported;
+import dev.redismaintenance.operator.resource.MaintenanceIntent;
+import dev.redismaintenance.operator.resource.ReportedStatus;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
@@ -51,7 +51,7 @@ record ClusterReportLoop(Kubernetes kubernetes, ClusterOverview overview, Clock 
                     namespace,
                     pod -> withoutOrdinal(pod.name()).equals(withoutOrdinal(seed)),
                     PodQuery.named(List.of(seed)),
-                    new ServerAnswers());
+                    new ServerAnswerCache());
             return report.of(seen, released);
         } catch (KubernetesException e) {
             e.unlessForbidden();
@@ -61,7 +61,7 @@ record ClusterReportLoop(Kubernetes kubernetes, ClusterOverview overview, Clock 
 
     private Set<String> released(String namespace) throws KubernetesException {
         return kubernetes.maintenances(namespace).stream()
-                .filter(m -> Intent.wants(m) && !Intent.dryRun(m) && Reported.settled(m))
+                .filter(m -> MaintenanceIntent.wants(m) && !MaintenanceIntent.dryRun(m) && ReportedStatus.settled(m))
                 .map(m -> m.getSpec().getPodName())
                 .filter(Objects::nonNull)
                 .collect(Collectors.toSet());

@@ -2,22 +2,22 @@ package dev.redismaintenance.operator.loop;
 
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.api.NodeMaintenanceSpec;
-import dev.redismaintenance.cluster.pod.LeaveRequest;
 import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.pod.StopRequest;
 import dev.redismaintenance.kubernetes.ApiCalls;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.PodQuery;
 import dev.redismaintenance.operator.memory.OperatorMemory;
-import dev.redismaintenance.operator.memory.ServerAnswers;
-import dev.redismaintenance.operator.observe.BudgetSurvey;
+import dev.redismaintenance.operator.memory.ServerAnswerCache;
 import dev.redismaintenance.operator.observe.ClusterOverview;
-import dev.redismaintenance.operator.observe.DrainSurvey;
+import dev.redismaintenance.operator.observe.DisruptionBudgetReader;
+import dev.redismaintenance.operator.observe.DrainPreviewObserver;
 import dev.redismaintenance.operator.observe.Observation;
-import dev.redismaintenance.operator.observe.RepairSurvey;
+import dev.redismaintenance.operator.observe.PlacementRepairObserver;
 import dev.redismaintenance.operator.observe.WorkerObservation;
-import dev.redismaintenance.operator.resource.Automatic;
-import dev.redismaintenance.operator.resource.FieldAdvice;
+import dev.redismaintenance.operator.resource.AutomaticMaintenance;
 import dev.redismaintenance.operator.resource.MaintenanceRequest;
+import dev.redismaintenance.operator.resource.PatchCommandAdvice;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Trouble;
 import dev.redismaintenance.plan.machine.DrainForecast;
@@ -41,18 +41,18 @@ import java.util.stream.Collectors;
  * real drain, but changes nothing.
  */
 public final class DrainPreview {
-    private final DrainSurvey.Sources sources;
+    private final DrainPreviewObserver.Sources sources;
     private final Supplier<OperatorMemory> emptyMemory;
     private final Clock clock;
 
-    DrainPreview(DrainSurvey.Sources sources, Supplier<OperatorMemory> emptyMemory, Clock clock) {
+    DrainPreview(DrainPreviewObserver.Sources sources, Supplier<OperatorMemory> emptyMemory, Clock clock) {
         this.sources = sources;
         this.emptyMemory = emptyMemory;
         this.clock = clock;
     }
 
-    public RepairSurvey repairs() {
-        return new RepairSurvey(sources.kubernetes(), sources.discovery());
+    public PlacementRepairObserver repairs() {
+        return new PlacementRepairObserver(sources.kubernetes(), sources.discovery());
     }
 
     public Servers servers() {
@@ -60,7 +60,7 @@ public final class DrainPreview {
     }
 
     /** Finds the cluster of these pods. */
-    public ClusterOverview.Seen cluster(String namespace, List<PodFacts> pods, ServerAnswers answers)
+    public ClusterOverview.Seen cluster(String namespace, List<PodFacts> pods, ServerAnswerCache answers)
             throws KubernetesException {
         Set<String> names = pods.stream().map(PodFacts::name).collect(Collectors.toSet());
         return new ClusterOverview(sources.kubernetes(), sources.discovery())
@@ -74,9 +74,9 @@ public final class DrainPreview {
      * @param webhook whether the webhook protects the pods. If a PodDisruptionBudget protects them instead, the
      *     operator releases no pod of a stalled drain
      */
-    public List<DrainForecast> of(String namespace, List<PodFacts> pods, boolean webhook, ServerAnswers answers)
+    public List<DrainForecast> of(String namespace, List<PodFacts> pods, boolean webhook, ServerAnswerCache answers)
             throws KubernetesException {
-        DrainSurvey survey = new DrainSurvey(sources, emptyMemory.get(), answers);
+        DrainPreviewObserver survey = new DrainPreviewObserver(sources, emptyMemory.get(), answers);
         List<String> workers = pods.stream()
                 .filter(pod -> !pod.terminating())
                 .flatMap(pod -> pod.kubernetesNode().stream())
@@ -102,11 +102,11 @@ public final class DrainPreview {
         // tried. The result applies to all workers.
         Optional<Trouble> refused =
                 largest.isPresent() ? refusedWrite(namespace, largest.get(), webhook) : Optional.empty();
-        BudgetSurvey budgets = new BudgetSurvey(sources.kubernetes(), namespace, webhook);
+        DisruptionBudgetReader budgets = new DisruptionBudgetReader(sources.kubernetes(), namespace, webhook);
         List<DrainForecast> all = new ArrayList<>();
         for (DrainForecast forecast : forecasts) {
             DrainForecast own = refused.map(forecast::refusedBy).orElse(forecast);
-            DrainForecast advised = own.saying(FieldAdvice.addTo(own.message(), namespace, own.worker()));
+            DrainForecast advised = own.saying(PatchCommandAdvice.addTo(own.message(), namespace, own.worker()));
             all.add(budgets.of(own.worker(), pods).map(advised::orWorse).orElse(advised));
         }
         return all;
@@ -114,12 +114,12 @@ public final class DrainPreview {
 
     /**
      * Returns the forecast for a stalled drain that still completes by itself, or empty if the drain stays stalled. A
-     * stalled drain still evicts the pods that have nothing to hand over ({@link LeftOutPods}). An empty node among
+     * stalled drain still evicts the pods that have nothing to hand over ({@link PodsWithoutMaintenance}). An empty node among
      * these pods can serve as a spare once it runs on another worker. The webhook does not hold a pod that has never
      * started.
      */
     private Optional<DrainForecast> afterReleases(
-            DrainSurvey survey, MaintenanceRequest drain, WorkerObservation seen, List<PodFacts> pods)
+            DrainPreviewObserver survey, MaintenanceRequest drain, WorkerObservation seen, List<PodFacts> pods)
             throws KubernetesException {
         String worker = drain.spec().getNodeName();
         List<PodFacts> held = pods.stream()
@@ -166,15 +166,16 @@ public final class DrainPreview {
         owner.setMetadata(ApiCalls.named(namespace, worker)
                 .withUid(UUID.nameUUIDFromBytes(worker.getBytes(StandardCharsets.UTF_8))
                         .toString())
-                .withLabels(
-                        Automatic.labels(Optional.of(LeaveRequest.Kind.Drain).filter(kind -> webhook)))
+                .withLabels(AutomaticMaintenance.labels(
+                        Optional.of(StopRequest.Kind.Drain).filter(kind -> webhook)))
                 .build());
         owner.setSpec(new NodeMaintenanceSpec());
         owner.getSpec().setNodeName(worker);
         owner.getSpec().setDryRun(true);
-        return new WriteCheck(sources.kubernetes())
+        return new ApiWritePreflight(sources.kubernetes())
                 .obstacle(
                         namespace,
-                        NeededWrites.ofMachine(owner, seen, clock.instant()).sample());
+                        RequiredApiWrites.ofMachine(owner, seen, clock.instant())
+                                .sample());
     }
 }

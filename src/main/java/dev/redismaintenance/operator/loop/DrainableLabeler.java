@@ -25,15 +25,15 @@ record DrainableLabeler(Kubernetes kubernetes) {
      * Sets the label if the plan releases the pod. Callers do this before they write the status, so that a program that
      * waits for {@code Ready} can evict the pod at once.
      */
-    void grant(Reconciliation r, PodPlan plan) throws KubernetesException {
+    void grant(MaintenanceInPass r, PodPlan plan) throws KubernetesException {
         // Check again, because the caller may have replaced the planned decision with a wait.
         boolean granted = plan.grants() && release(r, plan).grants(plan.situation(), plan.decision());
         if (!granted || r.lease().take(r.name()).isPresent()) {
             return;
         }
-        if (PodRelease.needsSnapshot(plan.situation())) {
+        if (PodReleaseDecider.needsSnapshot(plan.situation())) {
             Observation seen = plan.seen().orElseThrow();
-            new RecordWriter(kubernetes, r.namespace().name())
+            new PodSnapshotWriter(kubernetes, r.namespace().name())
                     .admit(
                             seen.asked().isSaved()
                                     ? seen.asked()
@@ -45,7 +45,7 @@ record DrainableLabeler(Kubernetes kubernetes) {
     }
 
     /** Creates the NodeMaintenance for one pod of the worker, so that the pod's node is restored later. */
-    private MaintenanceRequest createRequest(Reconciliation worker, String pod) throws KubernetesException {
+    private MaintenanceRequest createRequest(MaintenanceInPass worker, String pod) throws KubernetesException {
         kubernetes.createMaintenance(Children.make(worker.resource(), pod, false, worker.all()));
         List<NodeMaintenance> all = kubernetes.maintenances(worker.namespace().name());
         return Children.of(worker.resource(), all).stream()
@@ -60,12 +60,12 @@ record DrainableLabeler(Kubernetes kubernetes) {
      * Removes the label if the new observation no longer justifies the release. This is the first use of each
      * observation, even in an operator process that does not hold the Lease.
      */
-    void withdrawUnlessGranted(Reconciliation r, PodPlan plan) throws KubernetesException {
+    void withdrawUnlessGranted(MaintenanceInPass r, PodPlan plan) throws KubernetesException {
         Optional<PodFacts> released =
                 plan.situation().pod().filter(pod -> pod.leave().released() && mayWithdraw(plan, pod));
         // A pod that has joined a cluster since its release needs a snapshot. The label is removed for now, and set
         // again once the snapshot exists.
-        boolean unrecorded = !plan.asked().isSaved() && PodRelease.needsSnapshot(plan.situation());
+        boolean unrecorded = !plan.asked().isSaved() && PodReleaseDecider.needsSnapshot(plan.situation());
         if (released.isPresent() && (unrecorded || !release(r, plan).holds(plan.situation(), plan.decision()))) {
             withdraw(r.namespace().name(), released.get());
         }
@@ -75,7 +75,7 @@ record DrainableLabeler(Kubernetes kubernetes) {
      * Removes the label when the cluster could not be observed. A missing permission to read or patch pods is ignored
      * here, because the status reports it.
      */
-    void withdrawUnobserved(Reconciliation r) throws KubernetesException {
+    void withdrawUnobserved(MaintenanceInPass r) throws KubernetesException {
         try {
             Optional<PodFacts> pod =
                     kubernetes.pod(r.namespace().name(), r.request().pod());
@@ -105,11 +105,11 @@ record DrainableLabeler(Kubernetes kubernetes) {
                 : own || !plan.asked().dryRun();
     }
 
-    private static PodRelease release(Reconciliation r, PodPlan plan) {
+    private static PodReleaseDecider release(MaintenanceInPass r, PodPlan plan) {
         // A pod without its own NodeMaintenance uses the waiting time of its worker's maintenance. The reason of that
         // wait is not compared, because it may be the reason of another pod.
         var phases = r.memory().phases();
-        return new PodRelease(
+        return new PodReleaseDecider(
                 plan.asked(),
                 plan.asked().isSaved() ? phases.waitedFor(plan.decision().reason(), r.now()) : phases.waited(r.now()),
                 r.now());

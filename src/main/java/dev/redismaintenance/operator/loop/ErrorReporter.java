@@ -43,7 +43,7 @@ record ErrorReporter(Kubernetes kubernetes, Clock clock, BooleanSupplier stoppin
     }
 
     /** Writes the exception into the status, and returns for how long the work on the resource has been failing. */
-    Duration report(Reconciliation r, Exception why) {
+    Duration report(MaintenanceInPass r, Exception why) {
         Instant now = clock.instant();
         Duration failing = r.memory().errors().failed(now);
         if (why instanceof KubernetesException && failing.compareTo(SHORT_OUTAGE) < 0) {
@@ -59,7 +59,7 @@ record ErrorReporter(Kubernetes kubernetes, Clock clock, BooleanSupplier stoppin
                                 r.resource(),
                                 status(r.resource(), refusal, now),
                                 r.memory().errors());
-                ProgressRecord progress = new NextProgress(r.request(), refusal, true).unobserved();
+                ProgressRecord progress = new ProgressRecordCalculator(r.request(), refusal, true).unobserved();
                 if (ProgressWriter.isDue(r, progress, true)) {
                     new ProgressWriter(kubernetes).write(r, progress);
                 }
@@ -89,7 +89,7 @@ record ErrorReporter(Kubernetes kubernetes, Clock clock, BooleanSupplier stoppin
 
     private Decision refusal(MaintenanceRequest request, String why) throws KubernetesException {
         String what = "the operator could not process this NodeMaintenance";
-        boolean touched = !request.spec().isGiveUpWhenRefused() || StoredChanges.exist(kubernetes, request);
+        boolean touched = !request.spec().isGiveUpWhenRefused() || MaintenanceChangeDetector.exist(kubernetes, request);
         return GiveUpPolicy.instead(request, Decisions.refuse(Reason.InternalError, what + ": " + why), false, touched)
                 .orElseGet(() -> Decisions.refuse(Reason.InternalError, what + " and tries again: " + why));
     }

@@ -41,7 +41,7 @@ record LeaseGuard(Kubernetes kubernetes, LoopListener listener, Pace pace) {
     record Admission(Decision decision, Optional<ReconcileResult> deferred) {}
 
     /** Takes the Lease if the decision changes something. */
-    Admission admit(Reconciliation r, Decision decision) throws KubernetesException {
+    Admission admit(MaintenanceInPass r, Decision decision) throws KubernetesException {
         Optional<NamespaceLease.Holder> other = decision.changes() ? r.lease().take(r.name()) : Optional.empty();
         if (other.isEmpty()) {
             return new Admission(decision, Optional.empty());
@@ -55,7 +55,7 @@ record LeaseGuard(Kubernetes kubernetes, LoopListener listener, Pace pace) {
      * Returns when to try again if this process must not write the status, or empty if it may. The status belongs to
      * another process if that process holds the Lease, or has written a status since this process read the resource.
      */
-    Optional<ReconcileResult> deferReport(Reconciliation r, boolean skipped) throws KubernetesException {
+    Optional<ReconcileResult> deferReport(MaintenanceInPass r, boolean skipped) throws KubernetesException {
         Optional<NamespaceLease.Holder> other = r.lease().otherOperator();
         if (other.isPresent()) {
             return Optional.of(standBy(r, other.get()));
@@ -71,7 +71,7 @@ record LeaseGuard(Kubernetes kubernetes, LoopListener listener, Pace pace) {
      * <p>The pass also runs now and then if the holder is late with renewing the Lease and a pod is released. A frozen
      * holder could not withdraw that release when it becomes unsafe.
      */
-    Optional<Duration> standBy(Pass pass, Collection<Reconciliation> resources) throws KubernetesException {
+    Optional<Duration> standBy(PassContext pass, Collection<MaintenanceInPass> resources) throws KubernetesException {
         NamespaceMemory namespace = pass.namespace();
         Optional<NamespaceLease.Holder> other = namespace.lease().recentOtherOperator();
         if (other.isEmpty()) {
@@ -79,7 +79,7 @@ record LeaseGuard(Kubernetes kubernetes, LoopListener listener, Pace pace) {
             return Optional.empty();
         }
         boolean due = false;
-        for (Reconciliation r : resources) {
+        for (MaintenanceInPass r : resources) {
             Instant since = r.memory()
                     .standingBy()
                     .updateAndGet(at -> at.or(() -> Optional.of(pass.now())))
@@ -104,7 +104,7 @@ record LeaseGuard(Kubernetes kubernetes, LoopListener listener, Pace pace) {
                 : Optional.of(standBy(namespace, other.get()).again());
     }
 
-    private ReconcileResult standBy(Reconciliation r, NamespaceLease.Holder holder) {
+    private ReconcileResult standBy(MaintenanceInPass r, NamespaceLease.Holder holder) {
         LOG.debug("{} is at work in this namespace", holder.name());
         leaveToOther(r);
         return standBy(r.namespace(), holder);
@@ -114,7 +114,7 @@ record LeaseGuard(Kubernetes kubernetes, LoopListener listener, Pace pace) {
      * Resets the deadlines and metrics of the resource. If this process takes the resource over later, it starts like a
      * new process.
      */
-    private void leaveToOther(Reconciliation r) {
+    private void leaveToOther(MaintenanceInPass r) {
         r.memory().resetDeadlines();
         listener.gone(r.namespace().name(), r.name());
     }

@@ -4,21 +4,21 @@ import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
-import dev.redismaintenance.operator.idle.ReadyMonitor;
+import dev.redismaintenance.operator.idle.ReadyConditionMonitor;
 import dev.redismaintenance.operator.memory.NamespaceMemory;
 import dev.redismaintenance.operator.memory.OperatorMemory;
 import dev.redismaintenance.operator.memory.ResourceMemory;
 import dev.redismaintenance.operator.memory.WorkItem;
 import dev.redismaintenance.operator.observe.ClusterDiscovery;
 import dev.redismaintenance.operator.observe.ClusterOverview;
-import dev.redismaintenance.operator.observe.DrainSurvey;
+import dev.redismaintenance.operator.observe.DrainPreviewObserver;
 import dev.redismaintenance.operator.observe.Observer;
-import dev.redismaintenance.operator.observe.PasswordCheck;
+import dev.redismaintenance.operator.observe.CredentialRefresher;
 import dev.redismaintenance.operator.observe.PodClassifier;
-import dev.redismaintenance.operator.observe.ReleaseSurvey;
-import dev.redismaintenance.operator.observe.RepairSurvey;
-import dev.redismaintenance.operator.observe.ShardSurvey;
-import dev.redismaintenance.operator.observe.SlotCounts;
+import dev.redismaintenance.operator.observe.PodReleaseObserver;
+import dev.redismaintenance.operator.observe.PlacementRepairObserver;
+import dev.redismaintenance.operator.observe.WebhookShardObserver;
+import dev.redismaintenance.operator.observe.SlotCountCache;
 import dev.redismaintenance.operator.observe.WorkerObserver;
 import dev.redismaintenance.operator.underway.NamespaceLease;
 import dev.redismaintenance.operator.underway.SlotWorkers;
@@ -52,10 +52,10 @@ public final class MaintenanceLoop {
     private final WorkerLoop workers;
     private final ClusterReportLoop reports;
     private final LeaseGuard leases;
-    private final ReadyMonitor readyMonitor;
-    private final PasswordCheck passwords;
+    private final ReadyConditionMonitor readyMonitor;
+    private final CredentialRefresher passwords;
     private final DrainPreview preview;
-    private final ShardSurvey shards;
+    private final WebhookShardObserver shards;
     private final ReleaseCheck releases;
     private final ErrorReporter errors;
     private final LoopListener listener;
@@ -84,27 +84,27 @@ public final class MaintenanceLoop {
         Observer observer = new Observer(kubernetes, servers, memory, discovery, settings.snapshotsKept());
         StepRunner runner = new StepRunner(kubernetes, servers, memory);
         this.leases = new LeaseGuard(kubernetes, listener, pace);
-        this.readyMonitor = new ReadyMonitor(kubernetes, servers, questions);
-        this.passwords = new PasswordCheck(discovery);
-        SlotCounts counts = new SlotCounts(slotWork, executor, clock, COUNT_PATIENCE);
-        this.preview = new DrainPreview(new DrainSurvey.Sources(kubernetes, servers, discovery, counts, settings.evictions()), emptyMemory,
+        this.readyMonitor = new ReadyConditionMonitor(kubernetes, servers, questions);
+        this.passwords = new CredentialRefresher(discovery);
+        SlotCountCache counts = new SlotCountCache(slotWork, executor, clock, COUNT_PATIENCE);
+        this.preview = new DrainPreview(new DrainPreviewObserver.Sources(kubernetes, servers, discovery, counts, settings.evictions()), emptyMemory,
                 clock);
         this.errors = new ErrorReporter(kubernetes, clock, () -> stopping);
         SubscriberCloser subscribers = new SubscriberCloser(kubernetes, servers);
-        RepairLoop repairs = new RepairLoop(new RepairSurvey(kubernetes, discovery),
-                new RepairRunner(kubernetes, servers, subscribers, listener), pace);
-        PodLoop pods = new PodLoop(kubernetes, runner, new StaleClientFinder(kubernetes, servers, clock, settings.waitForClients()),
+        PlacementRepairReconciler repairs = new PlacementRepairReconciler(new PlacementRepairObserver(kubernetes, discovery),
+                new PlacementRepairStepRunner(kubernetes, servers, subscribers, listener), pace);
+        PodPlanExecutor pods = new PodPlanExecutor(kubernetes, runner, new StaleClientFinder(kubernetes, servers, clock, settings.waitForClients()),
                 subscribers, leases, readyMonitor, listener, pace);
         PodClassifier classifier = new PodClassifier(kubernetes, discovery);
-        this.clusters = new ClusterPass(new WishReader(kubernetes, new ReleaseSurvey(kubernetes, observer, classifier), pace),
-                new PlanCheck(kubernetes), pods, () -> new PodEvictor(kubernetes, settings.evictions(), listener, clock), repairs,
+        this.clusters = new ClusterPass(new PodDecisionInputReader(kubernetes, new PodReleaseObserver(kubernetes, observer, classifier), pace),
+                new StaleCacheCheck(kubernetes), pods, () -> new PodEvictor(kubernetes, settings.evictions(), listener, clock), repairs,
                 settings);
         this.workers = new WorkerLoop(kubernetes,
                 new WorkerObserver(kubernetes, observer, classifier, memory, questions, pace.waitsTooLong(), settings.evictions()),
                 new WorkerStepRunner(kubernetes, runner),
                 leases, listener, pace, settings);
-        this.shards = new ShardSurvey(kubernetes,
-                () -> new ReleaseSurvey(kubernetes, Observer.ofRelease(kubernetes, servers, emptyMemory.get(), discovery), classifier),
+        this.shards = new WebhookShardObserver(kubernetes,
+                () -> new PodReleaseObserver(kubernetes, Observer.ofRelease(kubernetes, servers, emptyMemory.get(), discovery), classifier),
                 questions, clock);
         this.releases = new ReleaseCheck(kubernetes, shards, clock);
         this.reports = new ClusterReportLoop(kubernetes, new ClusterOverview(kubernetes, servers, questions), clock);
@@ -136,11 +136,11 @@ public final class MaintenanceLoop {
         try {
             // a resource that another thread meets during the list may be missing from it
             Map<String, ResourceMemory> known = Map.copyOf(namespace.resources());
-            Pass pass = Pass.begin(kubernetes, namespace, clock.instant());
+            PassContext pass = PassContext.begin(kubernetes, namespace, clock.instant());
             forgetMissing(pass, known);
-            List<Reconciliation> resources = pass.all().stream()
+            List<MaintenanceInPass> resources = pass.all().stream()
                     .filter(m -> accepted.test(m) && namespace.itemOf(m).equals(item))
-                    .map(m -> Reconciliation.of(pass, m))
+                    .map(m -> MaintenanceInPass.of(pass, m))
                     .toList();
             Optional<Duration> standBy = resources.isEmpty() ? Optional.empty() : leases.standBy(pass, resources);
             standBy.ifPresentOrElse(result::again, () -> run(item, pass, resources, result));
@@ -149,12 +149,12 @@ public final class MaintenanceLoop {
         } finally {
             namespace.reconciliations().readLock().unlock();
         }
-        boolean rests = result.again().filter(delay -> delay.compareTo(ReadyMonitor.INTERVAL) > 0).isPresent();
+        boolean rests = result.again().filter(delay -> delay.compareTo(ReadyConditionMonitor.INTERVAL) > 0).isPresent();
         readyMonitor.monitor(item, result.monitored().filter(scope -> rests));
         return result;
     }
 
-    private void forgetMissing(Pass pass, Map<String, ResourceMemory> known) throws KubernetesException {
+    private void forgetMissing(PassContext pass, Map<String, ResourceMemory> known) throws KubernetesException {
         NamespaceMemory namespace = pass.namespace();
         for (String name : known.keySet()) {
             if (pass.find(name).isEmpty() && namespace.find(name).equals(Optional.of(known.get(name)))) {
@@ -164,10 +164,10 @@ public final class MaintenanceLoop {
         }
     }
 
-    private void run(WorkItem item, Pass pass, List<Reconciliation> resources, PassResult result) {
-        List<Reconciliation> active = new ArrayList<>();
-        ReasonCheck reasons = new ReasonCheck(kubernetes, pace, memory.checksDrains());
-        for (Reconciliation r : resources) {
+    private void run(WorkItem item, PassContext pass, List<MaintenanceInPass> resources, PassResult result) {
+        List<MaintenanceInPass> active = new ArrayList<>();
+        OrphanedMaintenanceCheck reasons = new OrphanedMaintenanceCheck(kubernetes, pace, memory.checksDrains());
+        for (MaintenanceInPass r : resources) {
             if (r.request().givenUp()) {
                 result.finish(r, () -> restGivenUp(r));
                 continue;
@@ -187,7 +187,7 @@ public final class MaintenanceLoop {
     }
 
     /** A maintenance that was given up is not checked again. The listener of a new process still needs its status. */
-    private ReconcileResult restGivenUp(Reconciliation r) throws KubernetesException {
+    private ReconcileResult restGivenUp(MaintenanceInPass r) throws KubernetesException {
         r.lease().leave(r.name());
         listener.rests(r.resource());
         return ReconcileResult.after(Pace.OVER);
@@ -222,7 +222,7 @@ public final class MaintenanceLoop {
         leases.releaseAll(memory, patience);
     }
 
-    public ShardSurvey shards() {
+    public WebhookShardObserver shards() {
         return shards;
     }
 

@@ -18,7 +18,7 @@ final class MoveEvents {
     private MoveEvents() {
     }
 
-    static void publish(Kubernetes kubernetes, Reconciliation r) throws KubernetesException {
+    static void publish(Kubernetes kubernetes, MaintenanceInPass r) throws KubernetesException {
         List<SlotWorkers.Finished> finished = r.namespace().workers().takeFinished(r.request().pod());
         finished.forEach(f -> r.memory().reverted().moved(f.transfer()));
         if (!finished.isEmpty()) {

@@ -2,7 +2,7 @@ package dev.redismaintenance.operator.loop;
 
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.kubernetes.KubernetesException;
-import dev.redismaintenance.operator.idle.ReadyMonitor;
+import dev.redismaintenance.operator.idle.ReadyConditionMonitor;
 import dev.redismaintenance.operator.memory.WorkItem;
 import dev.redismaintenance.threads.WorkQueue;
 import java.time.Duration;
@@ -20,7 +20,7 @@ import java.util.Set;
 public final class PassResult {
     private final ErrorReporter errors;
     private final List<ReconcileResult> results = new ArrayList<>();
-    private final List<Reconciliation> endedAndDeleted = new ArrayList<>();
+    private final List<MaintenanceInPass> endedAndDeleted = new ArrayList<>();
     private final List<Failure> failures = new ArrayList<>();
     private final Set<WorkItem> next = new LinkedHashSet<>();
     private final List<RuntimeException> repairErrors = new ArrayList<>();
@@ -43,7 +43,7 @@ public final class PassResult {
     }
 
     /** Runs a part of the work on a resource. Returns empty if that fails. */
-    <T> Optional<T> attempt(Reconciliation r, Work<Optional<T>> work) {
+    <T> Optional<T> attempt(MaintenanceInPass r, Work<Optional<T>> work) {
         LogContext.begin(r.namespace().name(), r.name());
         try {
             return work.run();
@@ -55,7 +55,7 @@ public final class PassResult {
         }
     }
 
-    void fail(Reconciliation r, Exception cause) {
+    void fail(MaintenanceInPass r, Exception cause) {
         again(WorkQueue.retryAfter(errors.report(r, cause)));
         failures.add(new Failure(r.resource(), cause));
     }
@@ -71,7 +71,7 @@ public final class PassResult {
     }
 
     /** Runs the last part of the work on a resource. */
-    void finish(Reconciliation r, Work<ReconcileResult> work) {
+    void finish(MaintenanceInPass r, Work<ReconcileResult> work) {
         attempt(r, () -> Optional.of(untilNamespaceEnds(r, work.run()))).ifPresent(result -> {
             results.add(result);
             if (result.released() && r.resource().isMarkedForDeletion()) {
@@ -82,7 +82,7 @@ public final class PassResult {
         });
     }
 
-    private ReconcileResult untilNamespaceEnds(Reconciliation r, ReconcileResult result) throws KubernetesException {
+    private ReconcileResult untilNamespaceEnds(MaintenanceInPass r, ReconcileResult result) throws KubernetesException {
         boolean ends =
                 !result.released() && r.memory().namespaceDeletion().detect(errors.kubernetes(), r.resource(), r.now());
         return ends ? ReconcileResult.after(Duration.ZERO) : result;
@@ -96,8 +96,8 @@ public final class PassResult {
         next.add(other);
     }
 
-    Optional<ReadyMonitor.Scope> monitored() {
-        return results.stream().flatMap(result -> result.monitored().stream()).reduce(ReadyMonitor.Scope::and);
+    Optional<ReadyConditionMonitor.Scope> monitored() {
+        return results.stream().flatMap(result -> result.monitored().stream()).reduce(ReadyConditionMonitor.Scope::and);
     }
 
     /** Returns the time until the next pass, or empty if nothing is left that needs another pass. */
@@ -110,7 +110,7 @@ public final class PassResult {
      * tried again later, and the status stays unchanged.
      */
     public void removeFinalizers(FinalizerRemover remover) {
-        for (Reconciliation r : endedAndDeleted) {
+        for (MaintenanceInPass r : endedAndDeleted) {
             try {
                 remover.remove(r.resource());
             } catch (KubernetesException e) {

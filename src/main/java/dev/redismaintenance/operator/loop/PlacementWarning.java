@@ -3,12 +3,12 @@ package dev.redismaintenance.operator.loop;
 import dev.redismaintenance.gate.Peer;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
-import dev.redismaintenance.operator.idle.AtRiskPods;
+import dev.redismaintenance.operator.idle.PlacementRiskLabeler;
 import dev.redismaintenance.operator.report.EventReason;
-import dev.redismaintenance.operator.resource.Intent;
+import dev.redismaintenance.operator.resource.MaintenanceIntent;
 import dev.redismaintenance.plan.Decision;
+import dev.redismaintenance.plan.MovedPodRisks;
 import dev.redismaintenance.plan.Reason;
-import dev.redismaintenance.plan.Relocation;
 import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.Step;
 import dev.redismaintenance.plan.WorkerLoss;
@@ -30,21 +30,22 @@ final class PlacementWarning {
      * Publishes the warning if this decision ends the last maintenance of the cluster. The caller writes the status and
      * deletes the snapshot only afterwards, so that the warning is repeated if the operator is killed in between.
      */
-    static void publish(Kubernetes kubernetes, Reconciliation r, Situation s, Decision decision)
+    static void publish(Kubernetes kubernetes, MaintenanceInPass r, Situation s, Decision decision)
             throws KubernetesException {
         boolean ends = decision instanceof Decision.Act act
                 ? act.step() instanceof Step.DeleteSnapshot && act.reason() == Reason.CleaningUp
                 : decision.reason() == Reason.Restored && !r.request().isReady();
         if (!ends
                 || r.request().dryRun()
-                || Intent.endsWithNamespace(r.resource())
+                || MaintenanceIntent.endsWithNamespace(r.resource())
                 || s.sharesSnapshot()
                 || s.peers().stream().anyMatch(Peer::begun)) {
             return;
         }
-        AtRiskPods labels = new AtRiskPods(kubernetes, r.namespace().name());
-        Optional<Relocation> relocation =
-                Relocation.of(s.toRestore()).filter(moved -> !moved.risks().isEmpty());
+        PlacementRiskLabeler labels =
+                new PlacementRiskLabeler(kubernetes, r.namespace().name());
+        Optional<MovedPodRisks> relocation =
+                MovedPodRisks.of(s.toRestore()).filter(moved -> !moved.risks().isEmpty());
         if (relocation.isEmpty()) {
             attempt(() -> labels.refresh(s.view()));
             return;
@@ -65,7 +66,7 @@ final class PlacementWarning {
      * Returns the pod whose move has caused the risk, so that the event goes to the controller of that pod. The choice
      * matters, because some Redis operators create a StatefulSet for each pod.
      */
-    private static String podToMove(Relocation relocation) {
+    private static String podToMove(MovedPodRisks relocation) {
         List<String> atRisk = relocation.risks().stream()
                 .map(WorkerLoss.Risk::pods)
                 .flatMap(List::stream)

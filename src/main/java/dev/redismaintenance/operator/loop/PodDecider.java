@@ -5,25 +5,25 @@ import dev.redismaintenance.kubernetes.ManagingOperator;
 import dev.redismaintenance.operator.observe.LiveSnapshot;
 import dev.redismaintenance.operator.observe.Observation;
 import dev.redismaintenance.operator.report.PodDecision;
-import dev.redismaintenance.operator.resource.FieldAdvice;
 import dev.redismaintenance.operator.resource.MaintenanceRequest;
+import dev.redismaintenance.operator.resource.PatchCommandAdvice;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Decisions;
 import dev.redismaintenance.plan.Reason;
-import dev.redismaintenance.plan.Remembered;
+import dev.redismaintenance.plan.RememberedFacts;
 import dev.redismaintenance.plan.Request;
 import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.Step;
 import dev.redismaintenance.plan.member.Reunion;
-import dev.redismaintenance.plan.pod.AwayPlanner;
 import dev.redismaintenance.plan.pod.EnterPlanner;
 import dev.redismaintenance.plan.pod.FailoverPacing;
 import dev.redismaintenance.plan.pod.LeavePlanner;
-import dev.redismaintenance.plan.pod.Promotion;
-import dev.redismaintenance.plan.pod.ReadyCheck;
+import dev.redismaintenance.plan.pod.LegacySettingsRestorer;
+import dev.redismaintenance.plan.pod.MovedPodPlanner;
+import dev.redismaintenance.plan.pod.ReadyConditionGuard;
 import dev.redismaintenance.plan.pod.RepeatedCopies;
 import dev.redismaintenance.plan.pod.SnapshotPlanner;
-import dev.redismaintenance.plan.pod.UpgradePlanner;
+import dev.redismaintenance.plan.pod.UnplannedPromotion;
 import dev.redismaintenance.plan.rehearsal.Rehearsal;
 import java.time.Instant;
 import java.util.Optional;
@@ -34,18 +34,18 @@ import java.util.Set;
  *
  * <ol>
  * <li>Settings that only earlier versions of the operator changed are restored first, even if the maintenance has to
- *     wait for something else ({@link UpgradePlanner}).</li>
+ *     wait for something else ({@link LegacySettingsRestorer}).</li>
  * <li>A problem that prevents all work leads to a refusal, unless the resource asks for something that the problem does
  *     not affect.</li>
  * <li>A pod that is no longer on its worker serves where it runs now, or prepares to move back
- *     ({@link AwayPlanner}).</li>
+ *     ({@link MovedPodPlanner}).</li>
  * <li>A dry run simulates all steps to the end ({@link Rehearsal}).</li>
  * <li>{@link EnterPlanner} decides on the way into maintenance, and {@link LeavePlanner} on the return to service. A
  *     snapshot that the user has requested is taken first ({@link SnapshotPlanner}).</li>
  * <li>A step that the operator's settings do not allow is refused. During a failover, a step waits
  *     ({@link FailoverPacing}).</li>
  * <li>A pod that needs no further step is evicted if the maintenance of its worker asks for the eviction
- *     ({@link RequestedEviction}).</li>
+ *     ({@link PodEvictionDecider}).</li>
  * </ol>
  */
 final class PodDecider {
@@ -54,16 +54,16 @@ final class PodDecider {
     private final Situation situation;
     private final Optional<ManagingOperator> manager;
     private final OperatorSettings settings;
-    private final RequestedEviction eviction;
+    private final PodEvictionDecider eviction;
     private final Instant now;
 
-    PodDecider(Wish wish, OperatorSettings settings) {
+    PodDecider(PodDecisionInput wish, OperatorSettings settings) {
         this.asked = wish.asked();
         this.seen = wish.seen();
         this.situation = wish.situation();
         this.manager = wish.manager();
         this.settings = settings;
-        this.eviction = new RequestedEviction(wish);
+        this.eviction = new PodEvictionDecider(wish);
         this.now = wish.now();
     }
 
@@ -71,7 +71,7 @@ final class PodDecider {
         PodDecision planned = plan();
         Decision decision =
                 asked.wants() && !asked.dryRun() ? eviction.insteadOf(planned.decision()) : planned.decision();
-        return planned.with(FieldAdvice.addTo(decision, asked));
+        return planned.with(PatchCommandAdvice.addTo(decision, asked));
     }
 
     private PodDecision plan() {
@@ -84,7 +84,8 @@ final class PodDecider {
         boolean outOfPatience = situation.remembered().outOfPatience();
         Optional<Decision> upgrade = outOfPatience
                 ? Optional.empty()
-                : UpgradePlanner.decide(situation, asked.dryRun(), asked.state().byEarlierVersion());
+                : LegacySettingsRestorer.decide(
+                        situation, asked.dryRun(), asked.state().byEarlierVersion());
         if (upgrade.isPresent()) {
             return PodDecision.of(upgrade.get());
         }
@@ -93,8 +94,9 @@ final class PodDecider {
                 : seen.request(now);
         Optional<Decision> blocked = seen.hindrance(outOfPatience);
         if (blocked.isEmpty() && asked.wants() && situation.hasLeft()) {
-            Decision away =
-                    asked.dryRun() ? AwayPlanner.rest(situation, request) : AwayPlanner.decide(situation, request);
+            Decision away = asked.dryRun()
+                    ? MovedPodPlanner.rest(situation, request)
+                    : MovedPodPlanner.decide(situation, request);
             return PodDecision.of(FailoverPacing.apply(refuseIfNotAllowed(away), situation, request.name(), now));
         }
         if (blocked.isEmpty() && asked.dryRun()) {
@@ -110,7 +112,7 @@ final class PodDecider {
             return PodDecision.of(reverted.get());
         }
         Decision planned = blocked.orElseGet(() -> asked.wants()
-                ? ReadyCheck.apply(EnterPlanner.decide(situation, request), situation, request)
+                ? ReadyConditionGuard.apply(EnterPlanner.decide(situation, request), situation, request)
                 : LeavePlanner.decide(situation, request, outOfPatience));
         Decision decided = seen.wanted()
                 .map(w -> SnapshotPlanner.decide(planned, situation, request, w, seen.blocked()))
@@ -119,7 +121,7 @@ final class PodDecider {
                 decided,
                 situation,
                 asked.isStalledBy(Reason.CopyRestarts),
-                manager.map(ManagingOperator::restartsCopies));
+                manager.map(ManagingOperator::abortedSyncWarning));
         Decision paced = FailoverPacing.apply(refuseIfNotAllowed(explained), situation, request.name(), now);
         return new PodDecision(
                 namingRevertedSettings(paced),
@@ -152,14 +154,11 @@ final class PodDecider {
      * nobody can tell that the pod is in maintenance.
      */
     private Optional<Decision> refusalOfReverted(Request request) {
-        Remembered.Reverted reverted = situation.remembered().reverted();
+        RememberedFacts.Reverted reverted = situation.remembered().reverted();
         if (reverted.slots()) {
-            boolean promoted = Promotion.since(situation, request).isPresent();
+            boolean promoted = UnplannedPromotion.since(situation, request).isPresent();
             return Optional.of(refusal(
-                    "got slots back twice",
-                    promoted
-                            ? ", unless the other node of its shard keeps failing"
-                            : ""));
+                    "got slots back twice", promoted ? ", unless the other node of its shard keeps failing" : ""));
         }
         return reverted.label() ? Optional.of(refusal("lost its maintenance label twice", "")) : Optional.empty();
     }
@@ -169,8 +168,10 @@ final class PodDecider {
         String how = manager.map(ManagingOperator::howToPause).orElse(ManagingOperator.ANY_PAUSE);
         return Decisions.refuse(
                 Reason.UndoneByOthers,
-                MessageText.followedBy("pod " + asked.pod() + " " + what + ", most likely by " + who + otherCause + ". Pause that operator, " + how,
- "To continue, change this NodeMaintenance, for example with reason: paused"));
+                MessageText.followedBy(
+                        "pod " + asked.pod() + " " + what + ", most likely by " + who + otherCause
+                                + ". Pause that operator, " + how,
+                        "To continue, change this NodeMaintenance, for example with reason: paused"));
     }
 
     /**

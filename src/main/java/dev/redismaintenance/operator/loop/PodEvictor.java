@@ -51,7 +51,7 @@ final class PodEvictor {
     }
 
     /** Returns empty if the pod was evicted or deleted. Otherwise it returns the wait or the refusal to report. */
-    Optional<Decision> evict(Reconciliation r, Wish wish, Decision.Act act) throws KubernetesException {
+    Optional<Decision> evict(MaintenanceInPass r, PodDecisionInput wish, Decision.Act act) throws KubernetesException {
         try {
             Optional<Decision> instead = request(r, wish, (Step.EvictPod) act.step());
             if (instead.isEmpty()) {
@@ -66,7 +66,8 @@ final class PodEvictor {
         }
     }
 
-    private Optional<Decision> request(Reconciliation r, Wish wish, Step.EvictPod step) throws KubernetesException {
+    private Optional<Decision> request(MaintenanceInPass r, PodDecisionInput wish, Step.EvictPod step)
+            throws KubernetesException {
         // the pod may have been recreated under another name
         PodFacts pod = wish.situation().pod().orElseThrow();
         String namespace = r.namespace().name();
@@ -84,7 +85,7 @@ final class PodEvictor {
         if (eviction.answer() != EvictionResult.Answer.REFUSED_BY_BUDGET) {
             return Optional.empty();
         }
-        budgetExhausted = evicted || new RequestedEviction(wish).awaitsStart(step.purpose());
+        budgetExhausted = evicted || new PodEvictionDecider(wish).awaitsStart(step.purpose());
         if (budgetExhausted) {
             return Optional.of(awaitOthers);
         }

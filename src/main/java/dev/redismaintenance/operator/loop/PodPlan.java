@@ -21,12 +21,12 @@ import java.util.Optional;
  * @param clientCheck when the clients of the node have to be checked again
  */
 record PodPlan(
-        Optional<Wish> wish,
+        Optional<PodDecisionInput> wish,
         PodDecision details,
-        Optional<Effect> effect,
+        Optional<StepImpact> effect,
         boolean deferred,
         Optional<Instant> clientCheck) {
-    PodPlan(Wish wish, PodDecision details, Optional<Effect> effect) {
+    PodPlan(PodDecisionInput wish, PodDecision details, Optional<StepImpact> effect) {
         this(Optional.of(wish), details, effect, false, Optional.empty());
     }
 
@@ -40,7 +40,7 @@ record PodPlan(
     }
 
     boolean grants() {
-        return effect.filter(Effect::grants).isPresent();
+        return effect.filter(StepImpact::grants).isPresent();
     }
 
     /**
@@ -50,7 +50,7 @@ record PodPlan(
         return new PodPlan(
                 wish,
                 details,
-                effect.map(done -> new Effect(done.kind(), done.request(), done.pods(), false)),
+                effect.map(done -> new StepImpact(done.kind(), done.request(), done.pods(), false)),
                 deferred,
                 clientCheck);
     }
@@ -72,7 +72,7 @@ record PodPlan(
     }
 
     Optional<Observation> seen() {
-        return wish.map(Wish::seen);
+        return wish.map(PodDecisionInput::seen);
     }
 
     String name() {
@@ -84,7 +84,7 @@ record PodPlan(
     }
 
     Situation situation() {
-        return wish.map(Wish::situation).orElse(Situation.NOTHING_SEEN);
+        return wish.map(PodDecisionInput::situation).orElse(Situation.NOTHING_SEEN);
     }
 
     Decision decision() {

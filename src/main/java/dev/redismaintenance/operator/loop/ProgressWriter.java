@@ -3,11 +3,11 @@ package dev.redismaintenance.operator.loop;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.operator.resource.MaintenanceRequest;
+import dev.redismaintenance.operator.resource.ProgressAnnotation;
 import dev.redismaintenance.operator.resource.ProgressReader;
 import dev.redismaintenance.operator.resource.ProgressRecord;
 import dev.redismaintenance.operator.resource.ProgressRecord.Fact;
-import dev.redismaintenance.operator.resource.ProgressText;
-import dev.redismaintenance.plan.Stage;
+import dev.redismaintenance.plan.MaintenanceStage;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -30,17 +30,19 @@ record ProgressWriter(Kubernetes kubernetes) {
      * @param withStatus whether the caller writes a status next. The record is then stored after any change, because a
      *     status without a record would be mistaken for the work of an earlier version of the operator
      */
-    static boolean isDue(Reconciliation r, ProgressRecord next, boolean withStatus) {
+    static boolean isDue(MaintenanceInPass r, ProgressRecord next, boolean withStatus) {
         MaintenanceRequest asked = r.request();
-        if (next.stage() == Stage.ENDED && asked.isDeleted()) {
+        if (next.stage() == MaintenanceStage.ENDED && asked.isDeleted()) {
             return false;
         }
         if (withStatus) {
             return !ProgressReader.stored(r.resource()).equals(Optional.of(next));
         }
         ProgressRecord before = asked.progress();
-        boolean ordinary =
-                before.is(Fact.SERVES) && next.is(Fact.SERVES) && next.stage() == Stage.ENTERING && asked.isAnswered();
+        boolean ordinary = before.is(Fact.SERVES)
+                && next.is(Fact.SERVES)
+                && next.stage() == MaintenanceStage.ENTERING
+                && asked.isAnswered();
         // Store at once that a deleted maintenance of a pod begins to end. If the worker's NodeMaintenance is deleted
         // too, CascadingDeletion needs the record to know that the garbage collector did not delete this resource.
         boolean beginsToReturn = asked.isDeleted()
@@ -49,7 +51,7 @@ record ProgressWriter(Kubernetes kubernetes) {
                 && !before.stage().returns();
         return beginsToReturn
                 || (next.is(Fact.FAILOVER) && !before.is(Fact.FAILOVER))
-                || (next.stage() != asked.stage() && !(ordinary && before.stage() == Stage.RELEASED))
+                || (next.stage() != asked.stage() && !(ordinary && before.stage() == MaintenanceStage.RELEASED))
                 || (asked.wants()
                         && Stream.of(Fact.LEFT, Fact.SERVES).anyMatch(fact -> before.is(fact) != next.is(fact)));
     }
@@ -59,14 +61,14 @@ record ProgressWriter(Kubernetes kubernetes) {
      * out of service. In the other cases the failure is only logged, so that a refusal is still reported, and a pod
      * still returns to service.
      */
-    void write(Reconciliation r, ProgressRecord next) throws KubernetesException {
+    void write(MaintenanceInPass r, ProgressRecord next) throws KubernetesException {
         if (next.stage().stalled() && r.memory().errors().statusForbidden()) {
             // The API server forbids writes of the status. Each pass first tries the status of its step and then
             // stalls, so storing the stall would change the record twice in every pass.
             return;
         }
         try {
-            kubernetes.recordProgress(r.resource(), ProgressText.write(r.resource(), next, r.now()));
+            kubernetes.recordProgress(r.resource(), ProgressAnnotation.write(r.resource(), next, r.now()));
         } catch (KubernetesException e) {
             if (!e.forbidden() || (r.request().wants() && !next.stage().stalled())) {
                 throw e;

@@ -1,6 +1,6 @@
 package dev.redismaintenance.operator.loop;
 
-import dev.redismaintenance.operator.idle.ReadyMonitor;
+import dev.redismaintenance.operator.idle.ReadyConditionMonitor;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -12,7 +12,7 @@ import java.util.Optional;
  *     resource may be removed
  * @param monitored the servers and pods to watch until the next pass, because {@code Ready} depends on them
  */
-record ReconcileResult(Duration again, boolean released, Optional<ReadyMonitor.Scope> monitored) {
+record ReconcileResult(Duration again, boolean released, Optional<ReadyConditionMonitor.Scope> monitored) {
     ReconcileResult(Duration again, boolean released) {
         this(again, released, Optional.empty());
     }

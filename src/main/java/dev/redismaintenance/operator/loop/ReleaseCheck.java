@@ -1,18 +1,18 @@
 package dev.redismaintenance.operator.loop;
 
-import dev.redismaintenance.cluster.pod.LeaveRequest;
 import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.pod.StopRequest;
 import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
-import dev.redismaintenance.operator.observe.ShardSurvey;
+import dev.redismaintenance.operator.observe.WebhookShardObserver;
 import dev.redismaintenance.operator.resource.CascadingDeletion;
 import dev.redismaintenance.operator.resource.Children;
 import dev.redismaintenance.operator.resource.MaintenanceRequest;
 import dev.redismaintenance.operator.resource.ProgressRecord.Fact;
 import dev.redismaintenance.plan.Situation;
-import dev.redismaintenance.plan.pod.HoldText;
-import dev.redismaintenance.plan.pod.Release;
+import dev.redismaintenance.plan.pod.DeletionCostText;
+import dev.redismaintenance.plan.pod.ReleaseDecision;
 import dev.redismaintenance.plan.pod.ReleasePlanner;
 import dev.redismaintenance.plan.pod.ReleaseRequest;
 import java.time.Clock;
@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * Confirms with the Redis servers that a released pod may still stop, at the moment when the webhook is asked. The
  * {@code drainable} label that the operator has set is therefore never enough to let a pod stop.
  */
-public record ReleaseCheck(Kubernetes kubernetes, ShardSurvey shards, Clock clock) {
+public record ReleaseCheck(Kubernetes kubernetes, WebhookShardObserver shards, Clock clock) {
 
     private static final Logger LOG = LoggerFactory.getLogger(ReleaseCheck.class);
 
@@ -39,7 +39,7 @@ public record ReleaseCheck(Kubernetes kubernetes, ShardSurvey shards, Clock cloc
      * Returns why the released pod must keep running, as a clause that follows "because". Returns empty if the pod may
      * stop. The method waits for no server beyond the deadline.
      */
-    public Optional<String> objection(String namespace, PodFacts pod, LeaveRequest.Kind kind, Instant deadline)
+    public Optional<String> objection(String namespace, PodFacts pod, StopRequest.Kind kind, Instant deadline)
             throws KubernetesException {
         List<MaintenanceRequest> all = maintenances(namespace, pod);
         Optional<MaintenanceRequest> maintenance = maintenanceOf(pod, all);
@@ -51,12 +51,12 @@ public record ReleaseCheck(Kubernetes kubernetes, ShardSurvey shards, Clock cloc
             return Optional.of("it has just changed");
         }
         Situation s = seen.get();
-        Release release = ReleasePlanner.decide(s, ReleaseRequest.toConfirm(Optional.of(kind)));
+        ReleaseDecision release = ReleasePlanner.decide(s, ReleaseRequest.toConfirm(Optional.of(kind)));
         if (release.granted()) {
             return Optional.empty();
         }
         boolean silence = s.primary().filter(Member::reachable).isEmpty();
-        return Optional.of(HoldText.of(s, release.cost()) + (silence ? SLOW_SERVERS : ""));
+        return Optional.of(DeletionCostText.of(s, release.cost()) + (silence ? SLOW_SERVERS : ""));
     }
 
     /**

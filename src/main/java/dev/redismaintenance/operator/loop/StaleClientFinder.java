@@ -43,7 +43,7 @@ record StaleClientFinder(Kubernetes kubernetes, Servers servers, Clock clock, Du
     private static final Logger LOG = LoggerFactory.getLogger(StaleClientFinder.class);
 
     /** Returns the plan with what is known about stale clients, and with the time of the next check. */
-    PodPlan check(Reconciliation r, PodPlan plan) {
+    PodPlan check(MaintenanceInPass r, PodPlan plan) {
         Situation s = plan.situation();
         ClientMemory memory = r.memory().clients();
         boolean gaveUpSlots = r.request().wants()
@@ -74,7 +74,7 @@ record StaleClientFinder(Kubernetes kubernetes, Servers servers, Clock clock, Du
                         Optional.of(withheld.isPresent() && wait.deadline().isBefore(next) ? wait.deadline() : next));
     }
 
-    private StaleClients search(Reconciliation r, Member node, Endpoint server) {
+    private StaleClients search(MaintenanceInPass r, Member node, Endpoint server) {
         ClientMemory memory = r.memory().clients();
         NodeReport report = node.report().orElseThrow();
         Instant now = clock.instant();
@@ -106,7 +106,7 @@ record StaleClientFinder(Kubernetes kubernetes, Servers servers, Clock clock, Du
         return new StaleClients.Found(text.message(node.name(), memory.pods()::get));
     }
 
-    private Optional<ClientPod> podAt(Reconciliation r, String host) {
+    private Optional<ClientPod> podAt(MaintenanceInPass r, String host) {
         try {
             return kubernetes.podAt(r.namespace().name(), host);
         } catch (KubernetesException e) {
@@ -119,7 +119,7 @@ record StaleClientFinder(Kubernetes kubernetes, Servers servers, Clock clock, Du
      * Returns the wait for clients. Its start comes from the stored progress, so that the wait does not begin anew when
      * the operator restarts.
      */
-    private ClientWait waitOf(Reconciliation r, Situation s) {
+    private ClientWait waitOf(MaintenanceInPass r, Situation s) {
         NodeMaintenance resource = r.resource();
         Duration limit = Optional.ofNullable(resource.getSpec().getWaitForClientsSeconds())
                 .map(Duration::ofSeconds)
@@ -133,6 +133,8 @@ record StaleClientFinder(Kubernetes kubernetes, Servers servers, Clock clock, Du
                 .orElse(r.now());
         boolean alreadyReported = progress.stage().servesNothing();
         return new ClientWait(
-                limit, slotsGone, alreadyReported || s.mark().filter(Mark::drainable).isPresent());
+                limit,
+                slotsGone,
+                alreadyReported || s.mark().filter(Mark::drainable).isPresent());
     }
 }

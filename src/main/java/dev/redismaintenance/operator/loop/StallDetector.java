@@ -9,7 +9,7 @@ import dev.redismaintenance.plan.Situation;
 final class StallDetector {
     private StallDetector() {}
 
-    static boolean standsStill(Reconciliation r, PhaseTracker.Phase phase, Pace pace) {
+    static boolean standsStill(MaintenanceInPass r, PhaseTracker.Phase phase, Pace pace) {
         return phase.stood(r.now()).compareTo(pace.waitsTooLong()) >= 0;
     }
 
@@ -17,7 +17,7 @@ final class StallDetector {
      * Returns whether the wait has lasted too long. A stall in the stored progress counts too, because an earlier
      * operator process may have seen more of the wait than this process.
      */
-    static boolean isStalled(Reconciliation r, PhaseTracker.Phase phase, Pace pace) {
+    static boolean isStalled(MaintenanceInPass r, PhaseTracker.Phase phase, Pace pace) {
         boolean reported = r.request().isStalledBy(phase.reason());
         return standsStill(r, phase, pace) || (reported && !phase.advances(r.now()));
     }

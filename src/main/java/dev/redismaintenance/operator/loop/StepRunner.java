@@ -37,7 +37,7 @@ public record StepRunner(Kubernetes kubernetes, Servers servers, OperatorMemory 
         NamespaceMemory known = memory.of(namespace);
         String pod = seen.asked().pod();
         Optional<Recorded> recorded = seen.situation().recorded();
-        RecordWriter records = new RecordWriter(kubernetes, namespace);
+        PodSnapshotWriter records = new PodSnapshotWriter(kubernetes, namespace);
         switch (step) {
             case Step.TakeSnapshot s -> {
                 if (s.replace().isPresent()) {
@@ -48,7 +48,7 @@ public record StepRunner(Kubernetes kubernetes, Servers servers, OperatorMemory 
             case Step.UpdateRecord _ -> records.update(seen.live().orElseThrow());
             case Step.LeaveRecord _ -> records.leave(seen.live().orElseThrow(), request.uid());
             case Step.RecordSnapshot s ->
-                    kubernetes.createSnapshot(namespace, s.name(), SnapshotMap.REQUESTED, RecordWriter.placement(seen.asked(), seen, now));
+                    kubernetes.createSnapshot(namespace, s.name(), SnapshotMap.REQUESTED, PodSnapshotWriter.placement(seen.asked(), seen, now));
             case Step.WriteMark s -> kubernetes.mark(namespace, request.podName(), s.mark());
             case Step.RemoveMark _ -> kubernetes.unmark(namespace, request.podName());
             case Step.RecordLoan s ->

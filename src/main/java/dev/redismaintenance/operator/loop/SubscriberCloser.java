@@ -8,10 +8,10 @@ import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.operator.observe.Observation;
 import dev.redismaintenance.operator.report.EventReason;
-import dev.redismaintenance.operator.resource.SubscriberNotes;
+import dev.redismaintenance.operator.resource.ShardSubscribersAnnotation;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Situation;
-import dev.redismaintenance.plan.client.ShardChanges;
+import dev.redismaintenance.plan.client.ShardChannelImpact;
 import dev.redismaintenance.plan.client.ShardSubscribers;
 import dev.redismaintenance.server.ClientFilter;
 import dev.redismaintenance.server.Endpoint;
@@ -47,15 +47,16 @@ record SubscriberCloser(Kubernetes kubernetes, Servers servers) {
      * Closes the connections whose subscriptions have ended, and records the present subscribers. Callers run this
      * before they take the step of the decision.
      */
-    void update(Reconciliation r, Observation seen, Situation s, Decision decision) throws KubernetesException {
+    void update(MaintenanceInPass r, Observation seen, Situation s, Decision decision) throws KubernetesException {
         if (s.slots().moving() && !r.memory().clients().maySubscribersBeListed(r.now())) {
             return;
         }
         Map<NodeId, ShardSubscribers> noted = new HashMap<>();
-        SubscriberNotes.parse(SubscriberNotes.text(r.resource())).forEach(server -> noted.put(server.node(), server));
-        Set<NodeId> due = new TreeSet<>(ShardChanges.affected(s, decision));
+        ShardSubscribersAnnotation.parse(ShardSubscribersAnnotation.text(r.resource()))
+                .forEach(server -> noted.put(server.node(), server));
+        Set<NodeId> due = new TreeSet<>(ShardChannelImpact.affected(s, decision));
         due.addAll(changed(noted, s.view()));
-        boolean over = ShardChanges.areOver(s, decision);
+        boolean over = ShardChannelImpact.areOver(s, decision);
         boolean hasWork = !due.isEmpty() || (over && !noted.isEmpty());
         if (!hasWork || r.lease().take(r.name()).isPresent()) {
             return;
@@ -65,7 +66,7 @@ record SubscriberCloser(Kubernetes kubernetes, Servers servers) {
                 .mapToLong(server -> server.channels().size())
                 .sum();
         r.memory().clients().listSubscribersAgainAt(r.now().plus(WHILE_MOVING).plusMillis(subscribers));
-        publish(r, SubscriberNotes.write(over ? List.of() : noted.values()), closed);
+        publish(r, ShardSubscribersAnnotation.write(over ? List.of() : noted.values()), closed);
     }
 
     /** Returns the servers whose shard has changed since their subscribers were recorded. */
@@ -122,16 +123,17 @@ record SubscriberCloser(Kubernetes kubernetes, Servers servers) {
         return closed;
     }
 
-    private void publish(Reconciliation r, String notes, List<String> closed) throws KubernetesException {
-        String fitting = SubscriberNotes.limited(notes);
+    private void publish(MaintenanceInPass r, String notes, List<String> closed) throws KubernetesException {
+        String fitting = ShardSubscribersAnnotation.limited(notes);
         if (fitting.length() < notes.length()) {
             LOG.warn("there are too many sharded subscribers for one annotation; some will not be closed");
         }
         try {
-            if (fitting.isEmpty() && !SubscriberNotes.text(r.resource()).isEmpty()) {
-                kubernetes.removeAnnotation(r.resource(), SubscriberNotes.ANNOTATION);
-            } else if (!fitting.equals(SubscriberNotes.text(r.resource()))) {
-                kubernetes.annotateMaintenance(r.resource(), SubscriberNotes.ANNOTATION, fitting);
+            if (fitting.isEmpty()
+                    && !ShardSubscribersAnnotation.text(r.resource()).isEmpty()) {
+                kubernetes.removeAnnotation(r.resource(), ShardSubscribersAnnotation.ANNOTATION);
+            } else if (!fitting.equals(ShardSubscribersAnnotation.text(r.resource()))) {
+                kubernetes.annotateMaintenance(r.resource(), ShardSubscribersAnnotation.ANNOTATION, fitting);
             }
             if (!closed.isEmpty()) {
                 Kubernetes.Event event = event(closed, r.now());

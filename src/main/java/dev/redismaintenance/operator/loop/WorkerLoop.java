@@ -8,7 +8,7 @@ import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.PodQuery;
 import dev.redismaintenance.operator.observe.WorkerObservation;
 import dev.redismaintenance.operator.observe.WorkerObserver;
-import dev.redismaintenance.operator.resource.Intent;
+import dev.redismaintenance.operator.resource.MaintenanceIntent;
 import dev.redismaintenance.operator.resource.MaintenanceRequest;
 import dev.redismaintenance.operator.resource.ProgressReader;
 import dev.redismaintenance.operator.resource.ProgressRecord.Fact;
@@ -36,7 +36,7 @@ record WorkerLoop(
         Pace pace,
         OperatorSettings settings) {
 
-    ReconcileResult reconcile(Reconciliation r, PassResult result) throws KubernetesException {
+    ReconcileResult reconcile(MaintenanceInPass r, PassResult result) throws KubernetesException {
         WorkerObservation seen = WorkerObserver.fromResources(r.resource(), r.all());
         try {
             r.lease().renew();
@@ -54,9 +54,9 @@ record WorkerLoop(
             if (needsFreshFacts(r, decided.get(0)) && isOutdated(r, here, pods)) {
                 return ReconcileResult.after(pace.afterStep());
             }
-            Decision checked = new WriteCheck(kubernetes).ofWorker(r, seen, decided.get(0));
-            LeftOutPods.of(kubernetes, r.request(), r.pass().requests()).forEach(pod -> result.wake(r.namespace().itemOf(pod)));
-            if (new EvictionRequester(kubernetes).request(r, seen.situation(), decided)) {
+            Decision checked = new ApiWritePreflight(kubernetes).ofWorker(r, seen, decided.get(0));
+            PodsWithoutMaintenance.of(kubernetes, r.request(), r.pass().requests()).forEach(pod -> result.wake(r.namespace().itemOf(pod)));
+            if (new EvictionRequestWriter(kubernetes).request(r, seen.situation(), decided)) {
                 seen.children().forEach(child -> result.wake(r.namespace().itemOf(child)));
             }
             return carryOut(r, seen, checked.equals(decided.get(0)) ? decided : List.of(checked));
@@ -66,12 +66,12 @@ record WorkerLoop(
         }
     }
 
-    private static boolean needsFreshFacts(Reconciliation r, Decision decision) {
+    private static boolean needsFreshFacts(MaintenanceInPass r, Decision decision) {
         return decision.changes() || (decision instanceof Decision.Done && !r.request().isReady());
     }
 
     /** A pod that has started on the worker a moment ago must not be missed. */
-    private boolean isOutdated(Reconciliation r, PodQuery here, Optional<List<PodFacts>> cached) throws KubernetesException {
+    private boolean isOutdated(MaintenanceInPass r, PodQuery here, Optional<List<PodFacts>> cached) throws KubernetesException {
         kubernetes.refresh(r.namespace().name());
         return r.pass().missedMaintenance(kubernetes)
                 || (cached.isPresent() && !uids(cached.get(), here).equals(uids(kubernetes.pods(r.namespace().name(), here), here)));
@@ -86,7 +86,7 @@ record WorkerLoop(
         try {
             return kubernetes.cordon(resource.getSpec().getNodeName());
         } catch (KubernetesException e) {
-            if (Intent.wants(resource) || !e.forbidden()) {
+            if (MaintenanceIntent.wants(resource) || !e.forbidden()) {
                 throw e;
             }
             if (ProgressReader.is(resource, Fact.CLOSED)) {
@@ -105,7 +105,7 @@ record WorkerLoop(
     }
 
     /** Takes all steps among the decisions, and reports the first that was taken, or else the first decision. */
-    private ReconcileResult carryOut(Reconciliation r, WorkerObservation seen, List<Decision> wanted) throws KubernetesException {
+    private ReconcileResult carryOut(MaintenanceInPass r, WorkerObservation seen, List<Decision> wanted) throws KubernetesException {
         List<Decision> decisions = wanted.stream().map(new EvictionPlanner(seen.situation())::meanwhile).toList();
         List<Decision.Act> acts = decisions.stream()
                 .filter(Decision.Act.class::isInstance)
@@ -150,7 +150,7 @@ record WorkerLoop(
         }
     }
 
-    private WorkerReporter reporter() {
-        return new WorkerReporter(kubernetes, runner, leases, listener, pace);
+    private WorkerStatusReporter reporter() {
+        return new WorkerStatusReporter(kubernetes, runner, leases, listener, pace);
     }
 }

@@ -7,10 +7,10 @@ import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.operator.observe.Observation;
 import dev.redismaintenance.operator.observe.WorkerObservation;
 import dev.redismaintenance.operator.report.EventReason;
-import dev.redismaintenance.operator.resource.Automatic;
+import dev.redismaintenance.operator.resource.AutomaticMaintenance;
 import dev.redismaintenance.operator.resource.CascadingDeletion;
 import dev.redismaintenance.operator.resource.Children;
-import dev.redismaintenance.operator.resource.EvictionNotes;
+import dev.redismaintenance.operator.resource.EvictionsAnnotation;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.EvictionRecord;
 import dev.redismaintenance.plan.Step;
@@ -35,7 +35,7 @@ record WorkerStepRunner(Kubernetes kubernetes, StepRunner podSteps) {
      * @param beforeFailure receives the steps that were already taken, if a later step fails
      */
     List<Decision> run(
-            Reconciliation r, List<Decision.Act> acts, WorkerObservation seen, Consumer<Decision> beforeFailure)
+            MaintenanceInPass r, List<Decision.Act> acts, WorkerObservation seen, Consumer<Decision> beforeFailure)
             throws KubernetesException {
         List<Decision> outcomes = new ArrayList<>();
         try {
@@ -52,7 +52,7 @@ record WorkerStepRunner(Kubernetes kubernetes, StepRunner podSteps) {
         return outcomes;
     }
 
-    private Optional<Decision> run(Reconciliation r, Decision.Act act, WorkerObservation seen)
+    private Optional<Decision> run(MaintenanceInPass r, Decision.Act act, WorkerObservation seen)
             throws KubernetesException {
         try {
             return Optional.of(act(r, act, seen));
@@ -66,7 +66,7 @@ record WorkerStepRunner(Kubernetes kubernetes, StepRunner podSteps) {
         }
     }
 
-    private Decision act(Reconciliation r, Decision.Act act, WorkerObservation seen) throws KubernetesException {
+    private Decision act(MaintenanceInPass r, Decision.Act act, WorkerObservation seen) throws KubernetesException {
         NodeMaintenance resource = r.resource();
         Step step = act.step();
         switch (step) {
@@ -79,11 +79,11 @@ record WorkerStepRunner(Kubernetes kubernetes, StepRunner podSteps) {
                 kubernetes.changeMaintenance(Children.told(Children.ofPod(tell.pod(), seen.children()), resource));
             case Step.EndPod end -> end(Children.ofPod(end.pod(), seen.children()), resource);
             case Step.GiveUp g -> {
-                String notes = EvictionNotes.with(
+                String notes = EvictionsAnnotation.with(
                         resource,
                         List.of(new Step.EvictPod(g.pod(), g.uid(), EvictionRecord.Purpose.GIVEN_UP)),
                         r.now());
-                kubernetes.annotateMaintenance(resource, EvictionNotes.ANNOTATION, notes);
+                kubernetes.annotateMaintenance(resource, EvictionsAnnotation.ANNOTATION, notes);
             }
             default -> countSlots(r, step, seen);
         }
@@ -108,7 +108,7 @@ record WorkerStepRunner(Kubernetes kubernetes, StepRunner podSteps) {
      * Counts the contents of the slots, which the simulation of a pod's maintenance needs. The real maintenance of the
      * pod reuses the result.
      */
-    private void countSlots(Reconciliation r, Step step, WorkerObservation seen) throws KubernetesException {
+    private void countSlots(MaintenanceInPass r, Step step, WorkerObservation seen) throws KubernetesException {
         Observation look = seen.situation().stops().stream()
                 .filter(one -> one.rehearsal().end() instanceof Decision.Act count
                         && count.step().equals(step))
@@ -149,7 +149,7 @@ record WorkerStepRunner(Kubernetes kubernetes, StepRunner podSteps) {
      */
     void noteDeclined(NodeMaintenance resource) throws KubernetesException {
         try {
-            if (Automatic.declined(resource)) {
+            if (AutomaticMaintenance.declined(resource)) {
                 kubernetes.noteDeclined(
                         resource.getSpec().getNodeName(), resource.getMetadata().getNamespace(), true);
             }

@@ -19,7 +19,7 @@ public record ClusterMemory(
         OthersAtWork othersAtWork,
         LeftSlots leftSlots,
         CrashedServers crashedServers,
-        Absences absences,
+        ServerAbsenceTimers absences,
         RepairMemory repair) {
     static ClusterMemory empty(ClusterId id, BooleanSupplier holdsLease, Consumer<Boolean> failoverResults) {
         ForeignFailovers foreign = new ForeignFailovers();
@@ -30,7 +30,7 @@ public record ClusterMemory(
                 new OthersAtWork(holdsLease),
                 new LeftSlots(),
                 new CrashedServers(),
-                new Absences(),
+                new ServerAbsenceTimers(),
                 new RepairMemory());
     }
 }

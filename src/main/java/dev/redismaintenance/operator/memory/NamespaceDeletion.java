@@ -3,7 +3,7 @@ package dev.redismaintenance.operator.memory;
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
-import dev.redismaintenance.operator.resource.Intent;
+import dev.redismaintenance.operator.resource.MaintenanceIntent;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import java.time.Duration;
 import java.time.Instant;
@@ -12,7 +12,7 @@ import java.util.Optional;
 /**
  * Ends a maintenance whose namespace is being deleted, because the maintenance's finalizer blocks that deletion. The
  * operator first tries a normal restore for the time {@link #EVERY}. Then it treats the resource as if it had
- * {@code skipShardsRestore}, which needs neither a safety check nor a snapshot and always ends ({@link ForcedOpening}).
+ * {@code skipShardsRestore}, which needs neither a safety check nor a snapshot and always ends ({@link SkipRestoreDeadline}).
  * The namespace is read from the API server only after that time, so a maintenance that ends sooner costs no extra
  * call.
  */
@@ -28,7 +28,7 @@ public final class NamespaceDeletion {
             return resource;
         }
         NodeMaintenance copy = Serialization.clone(resource);
-        Intent.letGoWithNamespace(copy);
+        MaintenanceIntent.skipRestoreForNamespaceDeletion(copy);
         return copy;
     }
 

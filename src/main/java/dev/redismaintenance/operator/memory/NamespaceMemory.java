@@ -3,7 +3,7 @@ package dev.redismaintenance.operator.memory;
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.kubernetes.ApiCalls;
-import dev.redismaintenance.operator.resource.Intent;
+import dev.redismaintenance.operator.resource.MaintenanceIntent;
 import dev.redismaintenance.operator.resource.MaintenanceRequest;
 import dev.redismaintenance.operator.underway.NamespaceLease;
 import dev.redismaintenance.operator.underway.PendingFailovers;
@@ -31,7 +31,7 @@ public record NamespaceMemory(
         NamespaceLease lease,
         SlotWorkers workers,
         KnownClusters clusters,
-        ListedClients listedClients,
+        ClientListCache listedClients,
         DrainMemory drains,
         Map<String, ResourceMemory> resources) {
 
@@ -44,7 +44,7 @@ public record NamespaceMemory(
                 lease,
                 workers,
                 new KnownClusters(lease::holds, failoverResults),
-                new ListedClients(),
+                new ClientListCache(),
                 new DrainMemory(),
                 new ConcurrentHashMap<>());
     }
@@ -82,7 +82,7 @@ public record NamespaceMemory(
      */
     public WorkItem itemOf(NodeMaintenance resource) {
         ResourceMemory own = of(resource);
-        if (Intent.hasNodeName(resource)) {
+        if (MaintenanceIntent.hasNodeName(resource)) {
             return new WorkItem.Worker(name, resource.getMetadata().getName());
         }
         Optional<ClusterMemory> cluster = own.cluster()

@@ -2,7 +2,7 @@ package dev.redismaintenance.operator.memory;
 
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.api.NodeMaintenanceStatus;
-import dev.redismaintenance.operator.resource.Automatic;
+import dev.redismaintenance.operator.resource.AutomaticMaintenance;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.Set;
@@ -28,9 +28,9 @@ public record ResourceMemory(
         AtomicReference<Optional<Instant>> standingBy,
         PhaseTracker phases,
         RevertedChanges reverted,
-        ForcedOpening forcedOpening,
-        FullCopies fullCopies,
-        KeyCounts keyCounts,
+        SkipRestoreDeadline forcedOpening,
+        FullSyncCounter fullCopies,
+        KeyLossDetector keyCounts,
         NamespaceDeletion namespaceDeletion,
         AtomicInteger deferrals,
         AtomicReference<Optional<Unwritten>> unwritten,
@@ -48,15 +48,15 @@ public record ResourceMemory(
     ResourceMemory(NodeMaintenance resource) {
         this(
                 resource.getMetadata().getUid(),
-                Automatic.is(resource),
+                AutomaticMaintenance.is(resource),
                 ConcurrentHashMap.newKeySet(),
                 new AtomicReference<>(Optional.empty()),
                 new AtomicReference<>(Optional.empty()),
                 new PhaseTracker(),
                 new RevertedChanges(),
-                new ForcedOpening(),
-                new FullCopies(),
-                new KeyCounts(),
+                new SkipRestoreDeadline(),
+                new FullSyncCounter(),
+                new KeyLossDetector(),
                 new NamespaceDeletion(),
                 new AtomicInteger(),
                 new AtomicReference<>(Optional.empty()),

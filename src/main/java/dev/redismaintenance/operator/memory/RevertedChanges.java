@@ -9,10 +9,10 @@ import dev.redismaintenance.cluster.node.Setting;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.slots.Transfer;
 import dev.redismaintenance.cluster.view.Member;
-import dev.redismaintenance.operator.resource.Intent;
+import dev.redismaintenance.operator.resource.MaintenanceIntent;
 import dev.redismaintenance.operator.resource.MaintenanceRequest;
 import dev.redismaintenance.plan.Reason;
-import dev.redismaintenance.plan.Remembered.Reverted;
+import dev.redismaintenance.plan.RememberedFacts.Reverted;
 import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.Step;
 import java.time.Duration;
@@ -138,7 +138,7 @@ public final class RevertedChanges {
     }
 
     private Reverted count(NodeMaintenance resource, Situation s, Instant now) {
-        if (!Intent.wants(resource) || Intent.dryRun(resource) || !s.begun() || s.hasLeft()) {
+        if (!MaintenanceIntent.wants(resource) || MaintenanceIntent.dryRun(resource) || !s.begun() || s.hasLeft()) {
             roles = Optional.empty();
             marks = Optional.empty();
             return Reverted.NOTHING;
@@ -162,8 +162,8 @@ public final class RevertedChanges {
 
     private SettingAndLabelCounts observe(Long generation, NodeReport report, PodFacts pod, Instant now) {
         List<Object> key = List.of(generation, report.runId(), pod.uid());
-        SettingAndLabelCounts known =
-                marks.filter(m -> m.key().equals(key)).orElseGet(() -> new SettingAndLabelCounts(key, new Counter(), new Counter()));
+        SettingAndLabelCounts known = marks.filter(m -> m.key().equals(key))
+                .orElseGet(() -> new SettingAndLabelCounts(key, new Counter(), new Counter()));
         boolean set = report.setting(SETTING).equals(Optional.of(Setting.given(SETTING)));
         known.setting().observe(set, !set, now);
         known.label().observe(pod.closed(), !pod.closed(), now);

@@ -9,13 +9,13 @@ import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.PodQuery;
 import dev.redismaintenance.operator.connect.ConnectionChoice;
 import dev.redismaintenance.operator.connect.Connections;
-import dev.redismaintenance.operator.connect.FoundPasswords;
 import dev.redismaintenance.operator.connect.InvalidConnection;
-import dev.redismaintenance.operator.connect.Logins;
+import dev.redismaintenance.operator.connect.LoginStrategy;
 import dev.redismaintenance.operator.connect.PasswordFinder;
+import dev.redismaintenance.operator.connect.PodPasswordLogins;
 import dev.redismaintenance.operator.connect.PodRoutes;
 import dev.redismaintenance.operator.connect.Route;
-import dev.redismaintenance.operator.memory.ServerAnswers;
+import dev.redismaintenance.operator.memory.ServerAnswerCache;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Trouble;
 import dev.redismaintenance.server.ConnectionSettings;
@@ -92,10 +92,15 @@ public final class ClusterDiscovery {
         this.passwordFinder = new PasswordFinder(kubernetes, System::nanoTime);
     }
 
-    Found find(String namespace, Optional<ConnectionSpec> requested, PodQuery first, Start start, ServerAnswers answers)
+    Found find(
+            String namespace,
+            Optional<ConnectionSpec> requested,
+            PodQuery first,
+            Start start,
+            ServerAnswerCache answers)
             throws KubernetesException {
         PodSearch search = new PodSearch(kubernetes, namespace, first);
-        FoundPasswords passwords = passwordFinder.in(namespace);
+        PodPasswordLogins passwords = passwordFinder.in(namespace);
         Found found;
         do {
             Map<String, PodFacts> pods =
@@ -122,9 +127,9 @@ public final class ClusterDiscovery {
      * it has demanded a password.
      */
     List<Reply> askEach(
-            String namespace, Optional<ConnectionSpec> requested, List<PodFacts> pods, ServerAnswers answers)
+            String namespace, Optional<ConnectionSpec> requested, List<PodFacts> pods, ServerAnswerCache answers)
             throws KubernetesException {
-        FoundPasswords passwords = passwordFinder.in(namespace);
+        PodPasswordLogins passwords = passwordFinder.in(namespace);
         Map<List<Object>, Settings> known = new HashMap<>();
         List<CompletableFuture<Reply>> replies = new ArrayList<>();
         for (PodFacts pod : pods) {
@@ -144,19 +149,19 @@ public final class ClusterDiscovery {
         return all;
     }
 
-    private Reply ask(PodFacts pod, Settings given, FoundPasswords passwords, ServerAnswers answers) {
+    private Reply ask(PodFacts pod, Settings given, PodPasswordLogins passwords, ServerAnswerCache answers) {
         if (given.invalid().isPresent()) {
             return new Reply.NotAsked(given.invalid().get());
         }
         // With the annotation "ignore", the pod's owner forbids the operator to read the pod's own password.
-        Logins logins = pod.reach().ignored() ? Logins.CONFIGURED : passwords.with(given.chosen());
+        LoginStrategy logins = pod.reach().ignored() ? LoginStrategy.CONFIGURED : passwords.with(given.chosen());
         Endpoint place = new Endpoint(pod.ip().orElseThrow(), given.chosen().port(), given.values());
         try {
             return new Reply.Report(logins.ask(
                     pod,
                     place,
-                    login -> ServerIdentifier.hasLoginOf(place, login)
-                            ? ServerIdentifier.of(servers, answers, login)
+                    login -> AnonymousFirstQuery.hasLoginOf(place, login)
+                            ? AnonymousFirstQuery.of(servers, answers, login)
                             : answers.report(servers, login)));
         } catch (ServerException e) {
             return new Reply.Failure(e, given.chosen());
@@ -175,7 +180,7 @@ public final class ClusterDiscovery {
     }
 
     /** Returns the commands that the operator's Redis user may not run on each of these servers. */
-    Map<NodeId, Denied> denied(Map<NodeId, Endpoint> nodes, ServerAnswers answers) {
+    Map<NodeId, Denied> denied(Map<NodeId, Endpoint> nodes, ServerAnswerCache answers) {
         Map<NodeId, CompletableFuture<Denied>> asked = new TreeMap<>();
         nodes.forEach((id, server) -> asked.put(
                 id,
@@ -187,7 +192,7 @@ public final class ClusterDiscovery {
         return denied;
     }
 
-    private Denied denied(Endpoint server, ServerAnswers answers) {
+    private Denied denied(Endpoint server, ServerAnswerCache answers) {
         try {
             Denied denied = servers.denied(server);
             answers.noteDenied(server, denied);

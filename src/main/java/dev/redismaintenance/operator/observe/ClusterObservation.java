@@ -29,7 +29,7 @@ import java.util.Optional;
 record ClusterObservation(
         MaintenanceRequest first,
         ClusterDiscovery.Found found,
-        PodRecords records,
+        LiveSnapshotIndex records,
         Map<String, NodeId> recordedIds,
         ClusterView view,
         Map<NodeId, Endpoint> endpoints,
@@ -39,7 +39,7 @@ record ClusterObservation(
     static ClusterObservation of(
             MaintenanceRequest first,
             ClusterDiscovery.Found found,
-            PodRecords records,
+            LiveSnapshotIndex records,
             Map<String, NodeId> ids,
             NamespaceMemory namespace,
             Instant now) {
@@ -57,7 +57,7 @@ record ClusterObservation(
 
     private static ClusterView viewOf(MemberSearch members, Map<String, NodeId> ids) {
         ClusterView answered = ViewBuilder.build(members.probes(), ids);
-        return CredentialSurvey.addTo(answered, members.endpoints(answered));
+        return CredentialNumbering.addTo(answered, members.endpoints(answered));
     }
 
     MemberSearch members() {

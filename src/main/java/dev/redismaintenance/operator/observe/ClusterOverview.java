@@ -8,7 +8,7 @@ import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.PodQuery;
 import dev.redismaintenance.operator.connect.ConnectionChoice;
-import dev.redismaintenance.operator.memory.ServerAnswers;
+import dev.redismaintenance.operator.memory.ServerAnswerCache;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Trouble;
 import dev.redismaintenance.server.Endpoint;
@@ -53,14 +53,14 @@ public record ClusterOverview(Kubernetes kubernetes, ClusterDiscovery discovery)
 
     /** @param nodes selects pods of the cluster; the other members are discovered from them */
     public Seen look(String namespace, Predicate<PodFacts> nodes) throws KubernetesException {
-        return look(namespace, nodes, PodQuery.ALL, new ServerAnswers());
+        return look(namespace, nodes, PodQuery.ALL, new ServerAnswerCache());
     }
 
     /**
      * @param uncached the pods to read from the API server if the cache has no pod of the cluster
      * @param answers the answers that the servers have already given. New answers are added to it
      */
-    public Seen look(String namespace, Predicate<PodFacts> nodes, PodQuery uncached, ServerAnswers answers)
+    public Seen look(String namespace, Predicate<PodFacts> nodes, PodQuery uncached, ServerAnswerCache answers)
             throws KubernetesException {
         List<PodFacts> cached = kubernetes.pods(namespace);
         // The cache contains a pod that does not look like a Redis server only after a query has asked for that pod.

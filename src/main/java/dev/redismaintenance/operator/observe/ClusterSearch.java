@@ -36,7 +36,7 @@ final class ClusterSearch implements ClusterDiscovery.Start {
     private final List<Snapshot> snapshots;
     private final boolean shardOnly;
     private Map<String, PodFacts> pods = Map.of();
-    private PodRecords records;
+    private LiveSnapshotIndex records;
     private Optional<PodFacts> pod = Optional.empty();
 
     /** @param shardOnly whether to query only the pod's own shard, provided that the pod's server answers */
@@ -45,10 +45,10 @@ final class ClusterSearch implements ClusterDiscovery.Start {
         this.all = all;
         this.snapshots = snapshots;
         this.shardOnly = shardOnly;
-        this.records = new PodRecords(all, snapshots, pods);
+        this.records = new LiveSnapshotIndex(all, snapshots, pods);
     }
 
-    PodRecords records() {
+    LiveSnapshotIndex records() {
         return records;
     }
 
@@ -70,7 +70,7 @@ final class ClusterSearch implements ClusterDiscovery.Start {
     @Override
     public List<PodFacts> begin(Map<String, PodFacts> known) {
         pods = known;
-        records = new PodRecords(all, snapshots, known);
+        records = new LiveSnapshotIndex(all, snapshots, known);
         pod = records.podOf(first, name -> Optional.empty());
         return Stream.concat(pod.stream(), otherPods(ofFirstPod()).stream()).toList();
     }
@@ -110,7 +110,7 @@ final class ClusterSearch implements ClusterDiscovery.Start {
         if (!members.leadsOn() && begun.isEmpty()) {
             // Nearby servers are also queried about a pod with the annotation "ignore", because that annotation takes
             // effect only if no cluster lists the pod.
-            pod.filter(p -> ReadFailure.needsWitnesses(first, p, members, chosen)
+            pod.filter(p -> ReadFailureDiagnosis.needsWitnesses(first, p, members, chosen)
                             || (p.reach().ignored() && members.report(p.name()).isEmpty()))
                     .ifPresent(members::askAround);
         }

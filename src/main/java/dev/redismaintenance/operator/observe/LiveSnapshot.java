@@ -1,6 +1,6 @@
 package dev.redismaintenance.operator.observe;
 
-import dev.redismaintenance.cluster.view.PodRecord;
+import dev.redismaintenance.cluster.view.SnapshotRequestList;
 import dev.redismaintenance.snapshot.Snapshot;
 import java.util.List;
 
@@ -13,7 +13,7 @@ import java.util.List;
  * @param keptOut whether a request already keeps the pod out of service. A further request then shares the snapshot
  *     without passing the safety checks for the start of a maintenance
  */
-public record LiveSnapshot(Snapshot snapshot, PodRecord record, List<LiveSnapshot> surplus, boolean keptOut) {
+public record LiveSnapshot(Snapshot snapshot, SnapshotRequestList record, List<LiveSnapshot> surplus, boolean keptOut) {
 
     /** Returns whether the stored snapshots have to be updated before any other step is taken for the pod. */
     public boolean isOutdated() {

@@ -13,10 +13,10 @@ import dev.redismaintenance.cluster.view.Probe;
 import dev.redismaintenance.kubernetes.PodQuery;
 import dev.redismaintenance.kubernetes.pod.PodReader;
 import dev.redismaintenance.operator.connect.ConnectionChoice;
-import dev.redismaintenance.operator.connect.Logins;
+import dev.redismaintenance.operator.connect.LoginStrategy;
 import dev.redismaintenance.operator.connect.Route;
 import dev.redismaintenance.operator.connect.Routes;
-import dev.redismaintenance.operator.memory.ServerAnswers;
+import dev.redismaintenance.operator.memory.ServerAnswerCache;
 import dev.redismaintenance.server.Endpoint;
 import dev.redismaintenance.server.ServerException;
 import dev.redismaintenance.server.Servers;
@@ -52,7 +52,7 @@ import java.util.stream.Stream;
  * <li>A node may announce an address that no pod has. The other pods of the members' controllers are then asked for their node IDs, and so
  *     is the pod that its hostname names. An answer counts only if the cluster knows the ID.</li>
  * <li>Nodes that are still missing are sought among pods with a similar controller or a server's command. These may be anybody's, so they
- *     get the login only if they demand one ({@link ServerIdentifier}).</li>
+ *     get the login only if they demand one ({@link AnonymousFirstQuery}).</li>
  * <li>A pod with its worker's address (hostNetwork) comes last, unless its port or controller matches. The address may also be a NodePort
  *     of another pod's server.</li>
  * <li>A pod that answers with the node ID of another pod is no cluster node ({@link SharedNodeIds}).</li>
@@ -68,7 +68,7 @@ final class MemberSearch {
     private final Executor executor;
     private final Collection<PodFacts> pods;
     private final Routes routes;
-    private final ServerAnswers answers;
+    private final ServerAnswerCache answers;
     /** The pods by address. Every node names every other, so each address is looked up once. */
     private final Map<String, List<PodFacts>> places = new HashMap<>();
     private final Map<String, Asked> asked = new LinkedHashMap<>();
@@ -107,7 +107,7 @@ final class MemberSearch {
         }
     }
 
-    MemberSearch(Servers servers, Executor executor, Collection<PodFacts> pods, Routes routes, ServerAnswers answers) {
+    MemberSearch(Servers servers, Executor executor, Collection<PodFacts> pods, Routes routes, ServerAnswerCache answers) {
         this.answers = answers;
         this.servers = servers;
         this.executor = executor;
@@ -269,7 +269,7 @@ final class MemberSearch {
         Optional<Reach.Controller> controller = silent.reach().controller();
         around = controller;
         Predicate<PodFacts> sibling = p -> controller.isPresent() && p.reach().controller().equals(controller);
-        Predicate<PodFacts> lists = p -> report(p.name()).filter(r -> r.rows().stream().anyMatch(row -> SilentPod.names(row, silent)))
+        Predicate<PodFacts> lists = p -> report(p.name()).filter(r -> r.rows().stream().anyMatch(row -> UnreachablePodMatcher.names(row, silent)))
                 .isPresent();
         Predicate<PodFacts> member = p -> report(p.name()).filter(r -> !r.alone()).isPresent();
         Predicate<PodFacts> likely = p -> !p.reach().ignored() && !p.reach().ofMachine() && (p.reach().listening().server()
@@ -488,14 +488,14 @@ final class MemberSearch {
             String why = q.pod().reach().standstill().map(words -> ": " + words).orElse("");
             return new Asked(Probe.silent(q.pod(), "its pod is not running" + why), first, route.chosen(), Optional.empty());
         }
-        Logins logins = q.stranger() && q.pod().reach().ignored() ? Logins.CONFIGURED : route.logins();
+        LoginStrategy logins = q.stranger() && q.pod().reach().ignored() ? LoginStrategy.CONFIGURED : route.logins();
         Set<Endpoint> places = new LinkedHashSet<>();
         q.ports(route).forEach(p -> q.hosts().forEach(h -> places.add(route.to(h, p))));
         Optional<ServerException> error = Optional.empty();
         for (Endpoint place : places) {
             try {
-                NodeReport report = logins.ask(q.pod(), place, login -> q.stranger() && ServerIdentifier.hasLoginOf(place, login)
-                        ? ServerIdentifier.of(servers, answers, login) : answers.report(servers, login));
+                NodeReport report = logins.ask(q.pod(), place, login -> q.stranger() && AnonymousFirstQuery.hasLoginOf(place, login)
+                        ? AnonymousFirstQuery.of(servers, answers, login) : answers.report(servers, login));
                 if (place.equals(first) || q.named().filter(row -> !row.id().equals(report.id())).isEmpty()) {
                     return new Asked(Probe.answered(q.pod(), report), logins.used(q.pod(), place), route.chosen(), Optional.empty());
                 }

@@ -5,7 +5,7 @@ import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.operator.memory.NamespaceMemory;
 import dev.redismaintenance.operator.memory.OperatorMemory;
-import dev.redismaintenance.operator.memory.ServerAnswers;
+import dev.redismaintenance.operator.memory.ServerAnswerCache;
 import dev.redismaintenance.operator.resource.MaintenanceRequest;
 import dev.redismaintenance.plan.SlotsSeen;
 import dev.redismaintenance.server.Servers;
@@ -51,7 +51,7 @@ public final class Observer {
      * @param all the requests of one namespace
      * @param answers those that the servers have given already; it receives the new ones
      */
-    public Round begin(List<MaintenanceRequest> all, Instant now, ServerAnswers answers) {
+    public Round begin(List<MaintenanceRequest> all, Instant now, ServerAnswerCache answers) {
         return new Round(all, now, answers);
     }
 
@@ -60,12 +60,12 @@ public final class Observer {
 
         private final List<MaintenanceRequest> all;
         private final Instant now;
-        private final ServerAnswers answers;
+        private final ServerAnswerCache answers;
         private final List<ClusterObservation> clusters = new ArrayList<>();
         /** By pod. A migration that ends while the servers are asked is half done in what they say. */
         private final Map<String, SlotsSeen> moving = new HashMap<>();
 
-        private Round(List<MaintenanceRequest> all, Instant now, ServerAnswers answers) {
+        private Round(List<MaintenanceRequest> all, Instant now, ServerAnswerCache answers) {
             this.all = all;
             this.now = now;
             this.answers = answers;
@@ -73,7 +73,7 @@ public final class Observer {
                     memory.of(request.namespace()).workers().seen(request.pod(), SlotRanges.NONE, now)));
         }
 
-        ServerAnswers answers() {
+        ServerAnswerCache answers() {
             return answers;
         }
 

@@ -10,13 +10,13 @@ import dev.redismaintenance.cluster.pod.Reach;
 import dev.redismaintenance.cluster.text.PodText;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
-import dev.redismaintenance.kubernetes.PodHints;
+import dev.redismaintenance.kubernetes.PodFailureHints;
 import dev.redismaintenance.kubernetes.PodQuery;
 import dev.redismaintenance.operator.connect.ConnectionChoice;
 import dev.redismaintenance.operator.connect.ConnectionDiagnosis;
-import dev.redismaintenance.operator.connect.FoundPasswords;
-import dev.redismaintenance.operator.connect.UnlistedPod;
-import dev.redismaintenance.operator.memory.ServerAnswers;
+import dev.redismaintenance.operator.connect.PodPasswordLogins;
+import dev.redismaintenance.operator.connect.UnlistedPodMessages;
+import dev.redismaintenance.operator.memory.ServerAnswerCache;
 import dev.redismaintenance.operator.resource.MaintenanceRequest;
 import dev.redismaintenance.operator.resource.ProgressRecord.Fact;
 import dev.redismaintenance.plan.Reason;
@@ -48,7 +48,7 @@ import org.slf4j.LoggerFactory;
  * <li>All other pods are ignored: nothing listens there, or no server in cluster mode, or one that belongs to no cluster. So is a stopped
  * server whose pod has no data, unless it is of a known cluster.</li>
  * </ol>
- * The annotation that {@link UnlistedPod} names settles the second case for a pod that nothing connects with a cluster. A pod that does
+ * The annotation that {@link UnlistedPodMessages} names settles the second case for a pod that nothing connects with a cluster. A pod that does
  * not listen on the requested port may be of another cluster, so it is asked again with its own settings.
  */
 public final class PodClassifier {
@@ -155,7 +155,7 @@ public final class PodClassifier {
     }
 
     /** Returns those of the running pods whose servers answer as members of a cluster. */
-    List<String> members(MaintenanceRequest resource, List<PodFacts> pods, ServerAnswers round)
+    List<String> members(MaintenanceRequest resource, List<PodFacts> pods, ServerAnswerCache round)
             throws KubernetesException {
         return ask(resource, pods, round).stream()
                 .filter(Answer::member)
@@ -163,7 +163,7 @@ public final class PodClassifier {
                 .toList();
     }
 
-    Found on(MaintenanceRequest resource, List<PodFacts> pods, ServerAnswers round) throws KubernetesException {
+    Found on(MaintenanceRequest resource, List<PodFacts> pods, ServerAnswerCache round) throws KubernetesException {
         String worker = resource.spec().getNodeName();
         List<PodFacts> here = pods.stream().filter(p -> p.canBeAsked() && p.isOn(worker)).toList();
         List<Answer> answers = ask(resource, here, round);
@@ -207,7 +207,7 @@ public final class PodClassifier {
             }
             if (a.stopped()) {
                 boolean held = resource.requestedBy().isPresent();
-                troubles.computeIfPresent(a.pod().name(), (pod, trouble) -> UnlistedPod.stopped(trouble, resource.namespace(), pod, held));
+                troubles.computeIfPresent(a.pod().name(), (pod, trouble) -> UnlistedPodMessages.stopped(trouble, resource.namespace(), pod, held));
             }
         }
         return found;
@@ -215,7 +215,7 @@ public final class PodClassifier {
 
     /** Returns whether a server names the pod, or another pod of its controller is a member. */
     private static boolean ofKnownCluster(PodFacts pod, List<Answer> all) {
-        return rows(all).anyMatch(row -> SilentPod.names(row, pod))
+        return rows(all).anyMatch(row -> UnreachablePodMatcher.names(row, pod))
                 || all.stream().anyMatch(a -> a.member() && siblings(pod, a.pod()));
     }
 
@@ -237,16 +237,16 @@ public final class PodClassifier {
         boolean optedIn = isProtected(resource, pod) && kubernetes.hasOptedIn(resource.namespace(), pod);
         boolean besideCluster = all.stream().anyMatch(Answer::member);
         if (pod.reach().ignored() && optedIn) {
-            found.troubles().compute(pod.name(), (name, trouble) -> UnlistedPod.optedIn(trouble));
+            found.troubles().compute(pod.name(), (name, trouble) -> UnlistedPodMessages.optedIn(trouble));
         } else if (pod.reach().ignored() && single) {
             found.troubles().remove(pod.name());
             found.ignored().add(pod.name());
         } else if (pod.reach().ignored()) {
-            found.troubles().compute(pod.name(), (name, trouble) -> UnlistedPod.notIgnored(trouble));
+            found.troubles().compute(pod.name(), (name, trouble) -> UnlistedPodMessages.notIgnored(trouble));
         } else if (besideCluster && !answer.ownPassword()) {
-            found.troubles().compute(pod.name(), (name, trouble) -> UnlistedPod.besideCluster(trouble, optedIn));
+            found.troubles().compute(pod.name(), (name, trouble) -> UnlistedPodMessages.besideCluster(trouble, optedIn));
         } else if (besideCluster || single) {
-            found.troubles().compute(pod.name(), (name, trouble) -> UnlistedPod.alone(trouble, optedIn));
+            found.troubles().compute(pod.name(), (name, trouble) -> UnlistedPodMessages.alone(trouble, optedIn));
         }
     }
 
@@ -307,7 +307,7 @@ public final class PodClassifier {
         Set<NodeId> answered = answered(all);
         boolean missing = rows(all)
                 .filter(row -> !row.slots().isEmpty() && !answered.contains(row.id()))
-                .anyMatch(row -> all.stream().noneMatch(a -> SilentPod.names(row, a.pod())));
+                .anyMatch(row -> all.stream().noneMatch(a -> UnreachablePodMatcher.names(row, a.pod())));
         for (Answer a : silent) {
             boolean judged = wasJudged(resource, a.pod());
             boolean server = !a.pod().reach().ignored() && all.stream().anyMatch(other -> other.member() && alike(a.pod(), other.pod()));
@@ -434,7 +434,7 @@ public final class PodClassifier {
         return names;
     }
 
-    private List<Answer> ask(MaintenanceRequest resource, List<PodFacts> pods, ServerAnswers round)
+    private List<Answer> ask(MaintenanceRequest resource, List<PodFacts> pods, ServerAnswerCache round)
             throws KubernetesException {
         Optional<ConnectionSpec> requested =
                 Optional.ofNullable(resource.spec().getConnection());
@@ -450,7 +450,7 @@ public final class PodClassifier {
     }
 
     private List<Answer> ask(
-            MaintenanceRequest resource, Optional<ConnectionSpec> requested, List<PodFacts> pods, ServerAnswers round)
+            MaintenanceRequest resource, Optional<ConnectionSpec> requested, List<PodFacts> pods, ServerAnswerCache round)
             throws KubernetesException {
         List<ClusterDiscovery.Reply> replies =
                 discovery.askEach(resource.namespace(), requested, pods, round);
@@ -469,17 +469,17 @@ public final class PodClassifier {
     }
 
     /** Hints cost a call to the API server, so they are read only for a pod that may stop the maintenance. */
-    private PodHints hints(MaintenanceRequest resource, PodFacts pod, ServerException e) {
-        if (FoundPasswords.explains(e)
+    private PodFailureHints hints(MaintenanceRequest resource, PodFacts pod, ServerException e) {
+        if (PodPasswordLogins.explains(e)
                 || pod.reach().ignored()
                 || !pod.isOn(resource.spec().getNodeName())) {
-            return PodHints.NONE;
+            return PodFailureHints.NONE;
         }
         try {
             return kubernetes.hints(resource.namespace(), pod.name());
         } catch (KubernetesException unread) {
             LOG.debug("the message about pod {} has no hint: {}", pod.name(), unread.getMessage());
-            return PodHints.NONE;
+            return PodFailureHints.NONE;
         }
     }
 
@@ -490,7 +490,7 @@ public final class PodClassifier {
                     : new Answer(pod, Optional.empty(), Optional.of(chosen.trouble(e)), Optional.of(Silence.OTHER_PROGRAM), "", false);
             case Unreachable -> Answer.of(pod, silence(pod, chosen, e), chosen.blame(e.kind()));
             case AuthenticationFailed, TlsMismatch ->
-                Answer.of(pod, ConnectionDiagnosis.of(e, chosen, hints(resource, pod, e)), FoundPasswords.explains(e));
+                Answer.of(pod, ConnectionDiagnosis.of(e, chosen, hints(resource, pod, e)), PodPasswordLogins.explains(e));
             case NotPermitted, SettingsInvalid, Loading, OutOfMemory, Refused, Unsupported ->
                 Answer.of(pod, chosen.trouble(e), false);
         };

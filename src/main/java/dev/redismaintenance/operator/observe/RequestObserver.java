@@ -3,8 +3,8 @@ package dev.redismaintenance.operator.observe;
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.SlotRanges;
 import dev.redismaintenance.cluster.node.NodeReport;
-import dev.redismaintenance.cluster.pod.LeaveRequest;
 import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.pod.StopRequest;
 import dev.redismaintenance.cluster.slots.Transfer;
 import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.Loan;
@@ -15,20 +15,20 @@ import dev.redismaintenance.gate.Overrides;
 import dev.redismaintenance.gate.Peer;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
-import dev.redismaintenance.kubernetes.PodHints;
+import dev.redismaintenance.kubernetes.PodFailureHints;
 import dev.redismaintenance.operator.connect.ConnectionChoice;
-import dev.redismaintenance.operator.connect.UnlistedPod;
-import dev.redismaintenance.operator.memory.Absences;
+import dev.redismaintenance.operator.connect.UnlistedPodMessages;
 import dev.redismaintenance.operator.memory.NamespaceMemory;
-import dev.redismaintenance.operator.memory.ServerAnswers;
-import dev.redismaintenance.operator.resource.Intent;
+import dev.redismaintenance.operator.memory.ServerAbsenceTimers;
+import dev.redismaintenance.operator.memory.ServerAnswerCache;
+import dev.redismaintenance.operator.resource.MaintenanceIntent;
 import dev.redismaintenance.operator.resource.MaintenanceRequest;
 import dev.redismaintenance.operator.resource.ProgressRecord.Fact;
 import dev.redismaintenance.plan.Permissions;
-import dev.redismaintenance.plan.Presence;
+import dev.redismaintenance.plan.PodWorkerPresence;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Recorded;
-import dev.redismaintenance.plan.Remembered;
+import dev.redismaintenance.plan.RememberedFacts;
 import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.SlotsSeen;
 import dev.redismaintenance.plan.TargetNode;
@@ -65,7 +65,7 @@ final class RequestObserver {
     private final MaintenanceRequest self;
     private final List<MaintenanceRequest> all;
     private final Instant now;
-    private final PodRecords records;
+    private final LiveSnapshotIndex records;
     private final Map<String, PodFacts> pods;
     private final Optional<PodFacts> pod;
     /** The current name of the pod, which may have been recreated under another name than the request has. */
@@ -124,14 +124,14 @@ final class RequestObserver {
      * @param moving the slot migration that was running before the servers were queried
      * @param preflight whether to ask the servers which commands the operator's Redis user may not run
      */
-    Observation observe(Optional<SlotsSeen> moving, boolean preflight, ServerAnswers answers)
+    Observation observe(Optional<SlotsSeen> moving, boolean preflight, ServerAnswerCache answers)
             throws KubernetesException {
         Optional<NodeId> answered = members.report(podName).map(NodeReport::id);
         SnapshotChoice choice = choice(answered).inPod(self.pod(), podName);
         Optional<NodeId> node = answered.or(
                         () -> choice.recorded().map(Recorded::placement).map(Placement::node))
-                .or(() -> pod.filter(p -> ReadFailure.needsWitnesses(self, p, members, chosen))
-                        .flatMap(p -> SilentPod.nodeOf(p, shared.view(), members.probes())));
+                .or(() -> pod.filter(p -> ReadFailureDiagnosis.needsWitnesses(self, p, members, chosen))
+                        .flatMap(p -> UnreachablePodMatcher.nodeOf(p, shared.view(), members.probes())));
         ClusterObservation cluster = shared.including(self, podName, node, memory, now);
         ClusterView view = cluster.view();
         boolean begun = choice.recorded().filter(Recorded::thisActivation).isPresent();
@@ -140,9 +140,9 @@ final class RequestObserver {
                 node,
                 trouble(view, node, begun),
                 self.worker(),
-                podName.equals(self.pod()) ? records.presence(self) : Presence.HERE,
+                podName.equals(self.pod()) ? records.presence(self) : PodWorkerPresence.HERE,
                 records.awaitsAdmission(self),
-                new StoppedPodSurvey(self.namespace(), members, chosen).of(pod, view, pods.values()),
+                new StoppedPodFinder(self.namespace(), members, chosen).of(pod, view, pods.values()),
                 movesFirst(view, node.flatMap(view::member)));
         // The confirmation of a release does not look for slots that were left in the middle of a migration. A single
         // observation cannot detect such slots, and counting their keys may wait for a server that does not answer.
@@ -162,7 +162,7 @@ final class RequestObserver {
                 rights(cluster, choice, preflight, answers),
                 slots,
                 choice.recorded(),
-                Remembered.NOTHING);
+                RememberedFacts.NOTHING);
         List<Placement> going =
                 others.stream().flatMap(s -> s.placement().stream()).toList();
         return new Observation(
@@ -191,7 +191,7 @@ final class RequestObserver {
      */
     private boolean movesFirst(ClusterView view, Optional<Member> node) throws KubernetesException {
         boolean drained = pod.flatMap(p -> p.leave().request())
-                .filter(request -> request.kind() == LeaveRequest.Kind.Drain)
+                .filter(request -> request.kind() == StopRequest.Kind.Drain)
                 .isPresent();
         return drained
                 && self.stage().stalled()
@@ -210,22 +210,23 @@ final class RequestObserver {
         // giveUpWhenRefused, as rladmin and the REST API create it, cannot wait either.
         boolean cannotWait = forced || self.root().spec().isGiveUpWhenRefused();
         Situation withAway =
-                cannotWait || confirms ? plain : new AwayReplicaSurvey(kubernetes, self, pods, going).addTo(plain);
-        Absences absences = sources.purpose() == Purpose.PREVIEW
-                ? new Absences(FOR_LONG)
+                cannotWait || confirms ? plain : new AwayReplicaFinder(kubernetes, self, pods, going).addTo(plain);
+        ServerAbsenceTimers absences = sources.purpose() == Purpose.PREVIEW
+                ? new ServerAbsenceTimers(FOR_LONG)
                 : cluster.memory().absences();
-        Situation s = new AutomaticSurvey(kubernetes, self, members, forced).addTo(withAway, absences, now);
+        Situation s = new AbsentServerObserver(kubernetes, self, members, forced).addTo(withAway, absences, now);
         if (confirms) {
             return s;
         }
-        Situation listed =
-                new ClientSurvey(sources.servers(), memory.listedClients(), self, now).addTo(s, cluster.endpoints());
+        Situation listed = new DryRunClientReader(sources.servers(), memory.listedClients(), self, now)
+                .addTo(s, cluster.endpoints());
         return UsersAndModulesInUse.addTo(listed, sources.servers(), cluster.endpoints(), preflight);
     }
 
-    private OtherOperations otherOperations(ClusterObservation cluster, List<Snapshot> others) throws KubernetesException {
+    private OtherOperations otherOperations(ClusterObservation cluster, List<Snapshot> others)
+            throws KubernetesException {
         ClusterView view = cluster.view();
-        List<Peer> peers = new PeerReader(
+        List<Peer> peers = new OtherMaintenanceFinder(
                         self, all, pods, records, view, memory.drains().activity())
                 .read().stream()
                         .map(p -> p.podName().equals(self.pod()) ? p.ofPod(podName) : p)
@@ -244,7 +245,7 @@ final class RequestObserver {
                         peers,
                         lent,
                         SlotRanges.union(guests(view, others).stream().map(Transfer::slots)),
-                        new RolloutSurvey(kubernetes, self, all, pods, serviced).of(view),
+                        new RollingUpdateFinder(kubernetes, self, all, pods, serviced).of(view),
                         cluster.takeovers())
                 .withEmptyPods(members.emptySiblings().stream()
                         .map(probe -> probe.pod().name())
@@ -274,7 +275,7 @@ final class RequestObserver {
     }
 
     private Permissions rights(
-            ClusterObservation cluster, SnapshotChoice choice, boolean preflight, ServerAnswers answers) {
+            ClusterObservation cluster, SnapshotChoice choice, boolean preflight, ServerAnswerCache answers) {
         Map<NodeId, Endpoint> reachable = cluster.view().all().stream()
                 .filter(m -> preflight && m.reachable())
                 .collect(Collectors.toMap(Member::id, m -> cluster.endpoints().get(m.id())));
@@ -283,7 +284,7 @@ final class RequestObserver {
                 lacking(denied, Denied::always),
                 lacking(denied, Denied::slots),
                 overrides(choice),
-                Intent.keyLoss(self.spec()));
+                MaintenanceIntent.keyLoss(self.spec()));
     }
 
     private static Map<NodeId, List<String>> lacking(Map<NodeId, Denied> denied, Function<Denied, List<String>> part) {
@@ -347,7 +348,8 @@ final class RequestObserver {
 
     private Optional<Trouble> trouble(ClusterView view, Optional<NodeId> node, boolean begun)
             throws KubernetesException {
-        ReadFailure failure = new ReadFailure(self.namespace(), podName, pod, members, chosen, this::hints);
+        ReadFailureDiagnosis failure =
+                new ReadFailureDiagnosis(self.namespace(), podName, pod, members, chosen, this::hints);
         if (begun) {
             return view.blind() ? Optional.of(failure.ofCluster()) : failure.ofPod(view, node);
         }
@@ -372,7 +374,7 @@ final class RequestObserver {
     private Optional<Trouble> ofIgnoredPod(Optional<Trouble> unreadable) throws KubernetesException {
         if (kubernetes.hasOptedIn(self.namespace(), pod.orElseThrow())) {
             return unreadable.map(
-                    cause -> cause.reason() == Reason.NotAClusterMember ? cause : UnlistedPod.optedIn(cause));
+                    cause -> cause.reason() == Reason.NotAClusterMember ? cause : UnlistedPodMessages.optedIn(cause));
         }
         return unreadable.map(cause -> new Trouble(
                 Reason.NotAClusterMember,
@@ -380,13 +382,13 @@ final class RequestObserver {
                         + cause.message()));
     }
 
-    private PodHints hints(String name) {
+    private PodFailureHints hints(String name) {
         try {
             return kubernetes.hints(self.namespace(), name);
         } catch (KubernetesException e) {
             // The hints only improve the message about a failure that is already known, so they may be missing.
             LOG.debug("{}", e.getMessage());
-            return PodHints.NONE;
+            return PodFailureHints.NONE;
         }
     }
 }

@@ -8,9 +8,9 @@ import dev.redismaintenance.plan.DrainActivity.Demand;
 import dev.redismaintenance.plan.DrainActivity.Pods;
 import dev.redismaintenance.plan.DrainActivity.Signal;
 import dev.redismaintenance.plan.DrainActivity.Whereabouts;
-import dev.redismaintenance.plan.Presence;
+import dev.redismaintenance.plan.MaintenanceStage;
+import dev.redismaintenance.plan.PodWorkerPresence;
 import dev.redismaintenance.plan.Reason;
-import dev.redismaintenance.plan.Stage;
 import dev.redismaintenance.plan.machine.DrainAction;
 import dev.redismaintenance.plan.machine.DrainPlanner;
 import java.time.Duration;
@@ -57,7 +57,7 @@ public final class RequestOrder {
     private static final int MOST_DOUBLINGS = 20;
 
     private final List<MaintenanceRequest> requests;
-    private final PodRecords records;
+    private final LiveSnapshotIndex records;
     private final Map<String, PodFacts> pods;
     private final DrainActivity drains;
     /**
@@ -71,7 +71,10 @@ public final class RequestOrder {
      *     NodeMaintenance yet
      */
     public RequestOrder(
-            List<MaintenanceRequest> requests, PodRecords records, Map<String, PodFacts> pods, DrainActivity drains) {
+            List<MaintenanceRequest> requests,
+            LiveSnapshotIndex records,
+            Map<String, PodFacts> pods,
+            DrainActivity drains) {
         this.requests = requests;
         this.records = records;
         this.pods = pods;
@@ -102,8 +105,8 @@ public final class RequestOrder {
                 Map.of(Is.EARLIER, isEarlier(other, own), Is.EXCLUSIVE, overtakes || (hasTurn && own.isUpdate()))));
         // A pod that is moving back to its worker gives way to every waiting request. Its maintenance therefore gets no
         // precedence over a stalled request, whose refusal would otherwise turn into a wait.
-        boolean staysRefused =
-                own.effective().stage() == Stage.STALLED && records.presence(other) == Presence.GOING_HOME;
+        boolean staysRefused = own.effective().stage() == MaintenanceStage.STALLED
+                && records.presence(other) == PodWorkerPresence.GOING_HOME;
         return staysRefused ? is : withPrecedence(is, hasTurn || overtakes, started);
     }
 
@@ -152,7 +155,7 @@ public final class RequestOrder {
         if (isOnlyAnnounced(m)) {
             return 3;
         }
-        return records.presence(m) == Presence.GOING_HOME ? 2 : 1;
+        return records.presence(m) == PodWorkerPresence.GOING_HOME ? 2 : 1;
     }
 
     /**
@@ -180,7 +183,8 @@ public final class RequestOrder {
      * may have caused the failure.
      */
     private boolean hasTurn(MaintenanceRequest m, MaintenanceRequest own, boolean replicates) {
-        boolean stuck = m.stage() == Stage.RETURN_STALLED && !(own.isUpdate() && m.isUpdate() && !replicates);
+        boolean stuck =
+                m.stage() == MaintenanceStage.RETURN_STALLED && !(own.isUpdate() && m.isUpdate() && !replicates);
         boolean serves = m.stage().settled()
                 && Optional.ofNullable(pods.get(m.pod()))
                         .filter(PodFacts::ready)
@@ -198,7 +202,7 @@ public final class RequestOrder {
      * in maintenance while its worker's maintenance waits, for example for an uncordon.
      */
     private static boolean isPostponed(MaintenanceRequest m) {
-        return m.stage() == Stage.POSTPONED || (m.wants() && m.root().stage() == Stage.POSTPONED);
+        return m.stage() == MaintenanceStage.POSTPONED || (m.wants() && m.root().stage() == MaintenanceStage.POSTPONED);
     }
 
     /**
@@ -262,7 +266,8 @@ public final class RequestOrder {
      */
     private boolean losesTurn(MaintenanceRequest m, Demand demand, MaintenanceRequest other) {
         Signal waiting = demand(other).orElseThrow().signal();
-        int doublings = other.isUpdate() && isEvictionRefusedByBudget(m) ? 0 : Math.min(demand.fruitless(), MOST_DOUBLINGS);
+        int doublings =
+                other.isUpdate() && isEvictionRefusedByBudget(m) ? 0 : Math.min(demand.fruitless(), MOST_DOUBLINGS);
         boolean unused = (demand.signal() == Signal.PAUSE && demand.fruitless() == 0)
                 || demand.quiet().compareTo(TURN.multipliedBy(1L << doublings)) >= 0;
         boolean comesBack =

@@ -3,7 +3,7 @@ package dev.redismaintenance.operator.observe;
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.view.Placement;
-import dev.redismaintenance.plan.Admission;
+import dev.redismaintenance.plan.SnapshotUse;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Recorded;
 import dev.redismaintenance.plan.Trouble;
@@ -18,7 +18,7 @@ import java.util.Optional;
 /**
  * Which snapshot does this maintenance use?
  *
- * <p>The live snapshot of its pod, once the request is admitted to it ({@link PodRecords}).
+ * <p>The live snapshot of its pod, once the request is admitted to it ({@link LiveSnapshotIndex}).
  * Otherwise the latest leftover of an earlier activation, for entering only, and only while the node does not
  * serve: else the cluster may have been changed on purpose since. A named snapshot goes before all, for leaving only. One that was made
  * ahead is used only by its name, and outlives the maintenance that was restored from it.
@@ -34,7 +34,7 @@ record SnapshotChoice(Optional<Recorded> recorded, Optional<Trouble> trouble) {
      * @param restored    that progress says that everything is restored
      * @param serves      the node is a primary with slots
      */
-    record Claim(String podName, boolean entering, Optional<Snapshot> live, Admission admission, Optional<String> noted,
+    record Claim(String podName, boolean entering, Optional<Snapshot> live, SnapshotUse admission, Optional<String> noted,
             String snapshotName, boolean restored, boolean serves) {
     }
 

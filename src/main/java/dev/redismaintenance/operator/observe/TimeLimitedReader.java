@@ -1,7 +1,7 @@
 package dev.redismaintenance.operator.observe;
 
 import dev.redismaintenance.cluster.node.NodeReport;
-import dev.redismaintenance.operator.memory.ServerAnswers;
+import dev.redismaintenance.operator.memory.ServerAnswerCache;
 import dev.redismaintenance.server.Endpoint;
 import dev.redismaintenance.server.ServerException;
 import dev.redismaintenance.server.Servers;
@@ -18,7 +18,7 @@ import java.util.concurrent.TimeoutException;
  * Queries servers for an observation that has a deadline. Each server gets half of the remaining time, and then counts
  * as unreachable. A server that does not answer therefore leaves time to query the other nodes.
  */
-public record TimeLimitedReader(Executor executor, Clock clock, Instant deadline) implements ServerAnswers.Reader {
+public record TimeLimitedReader(Executor executor, Clock clock, Instant deadline) implements ServerAnswerCache.Reader {
 
     @Override
     public NodeReport report(Servers servers, Endpoint server) throws ServerException {

@@ -2,8 +2,8 @@ package dev.redismaintenance.operator.observe;
 
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.node.OptionalPermission;
-import dev.redismaintenance.cluster.node.Profile;
-import dev.redismaintenance.cluster.node.Usage;
+import dev.redismaintenance.cluster.node.ServerProfile;
+import dev.redismaintenance.cluster.node.UserAndModuleUsage;
 import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.plan.Situation;
@@ -36,9 +36,10 @@ final class UsersAndModulesInUse {
         }
         ClusterView view = s.view();
         for (Member source : sources(s, unsettled)) {
-            Usage asked = missingElsewhere(s.view(), source.profile().orElseThrow());
+            UserAndModuleUsage asked =
+                    missingElsewhere(s.view(), source.profile().orElseThrow());
             if (!asked.isEmpty()) {
-                Usage usage = read(servers, endpoints.get(source.id()), asked);
+                UserAndModuleUsage usage = read(servers, endpoints.get(source.id()), asked);
                 view = view.withReport(
                         source.id(), report -> report.with(report.profile().with(usage)));
             }
@@ -62,8 +63,8 @@ final class UsersAndModulesInUse {
                 .toList();
     }
 
-    private static Usage missingElsewhere(ClusterView view, Profile source) {
-        return new Usage(
+    private static UserAndModuleUsage missingElsewhere(ClusterView view, ServerProfile source) {
+        return new UserAndModuleUsage(
                 source.denied().contains(OptionalPermission.CLIENT_LIST)
                         ? Set.of()
                         : onAny(view, source::usersMissingOn),
@@ -72,22 +73,22 @@ final class UsersAndModulesInUse {
                         : onAny(view, source::modulesMissingOn));
     }
 
-    private static Set<String> onAny(ClusterView view, Function<Profile, Set<String>> missing) {
+    private static Set<String> onAny(ClusterView view, Function<ServerProfile, Set<String>> missing) {
         return view.all().stream()
                 .flatMap(m -> m.profile().stream())
                 .flatMap(other -> missing.apply(other).stream())
                 .collect(Collectors.toSet());
     }
 
-    private static Usage read(Servers servers, Endpoint server, Usage asked) {
+    private static UserAndModuleUsage read(Servers servers, Endpoint server, UserAndModuleUsage asked) {
         try {
             return servers.usage(server, asked);
         } catch (ServerException e) {
             // The permission for this query is optional, so a refusal is no error. If the Redis user may not run ACL
             // DRYRUN, the operator learns only here that the permission is missing.
             return e.kind() == ServerException.Kind.NotPermitted
-                    ? Usage.NONE
-                    : new Usage(asked.users(), asked.modules(), Optional.of(e.getMessage()));
+                    ? UserAndModuleUsage.NONE
+                    : new UserAndModuleUsage(asked.users(), asked.modules(), Optional.of(e.getMessage()));
         }
     }
 }

@@ -3,24 +3,24 @@ package dev.redismaintenance.operator.observe;
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.cluster.pod.Cordon;
 import dev.redismaintenance.cluster.pod.PodFacts;
-import dev.redismaintenance.cluster.view.PodRecord;
 import dev.redismaintenance.cluster.view.Position;
+import dev.redismaintenance.cluster.view.SnapshotRequestList;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.PodQuery;
 import dev.redismaintenance.operator.memory.ClusterMemory;
 import dev.redismaintenance.operator.memory.KnownClusters;
 import dev.redismaintenance.operator.memory.OperatorMemory;
-import dev.redismaintenance.operator.resource.Automatic;
+import dev.redismaintenance.operator.resource.AutomaticMaintenance;
 import dev.redismaintenance.operator.resource.Children;
-import dev.redismaintenance.operator.resource.Intent;
+import dev.redismaintenance.operator.resource.MaintenanceIntent;
 import dev.redismaintenance.operator.resource.MaintenanceRequest;
 import dev.redismaintenance.operator.resource.ProgressRecord;
 import dev.redismaintenance.operator.resource.ProgressRecord.Fact;
 import dev.redismaintenance.operator.resource.StatusQuote;
+import dev.redismaintenance.plan.MaintenanceScope;
+import dev.redismaintenance.plan.MaintenanceStage;
 import dev.redismaintenance.plan.Reason;
-import dev.redismaintenance.plan.Scope;
-import dev.redismaintenance.plan.Stage;
 import dev.redismaintenance.plan.machine.EvictionPolicy;
 import dev.redismaintenance.plan.machine.EvictionSettings;
 import dev.redismaintenance.plan.machine.PodLocation;
@@ -41,14 +41,14 @@ import java.util.stream.Stream;
 
 /**
  * Observes the maintenance of a worker. It reads the NodeMaintenances that were created for the worker's pods, and
- * where those pods run. The servers are queried ({@link PendingPods}) only when the maintenance of another pod may
+ * where those pods run. The servers are queried ({@link WorkerPodRehearser}) only when the maintenance of another pod may
  * begin, when no pod is about to fail over, or for a dry run of the return to service.
  */
 public final class WorkerObserver {
     private final Kubernetes kubernetes;
     private final OperatorMemory memory;
-    private final PendingPods pending;
-    private final PodLocations locations;
+    private final WorkerPodRehearser pending;
+    private final PodLocationReader locations;
     private final Duration tooLong;
     private final EvictionSettings settings;
 
@@ -63,8 +63,8 @@ public final class WorkerObserver {
             EvictionSettings settings) {
         this.kubernetes = kubernetes;
         this.memory = memory;
-        this.pending = new PendingPods(kubernetes, observer, classifier, settings, executor);
-        this.locations = new PodLocations(kubernetes);
+        this.pending = new WorkerPodRehearser(kubernetes, observer, classifier, settings, executor);
+        this.locations = new PodLocationReader(kubernetes);
         this.tooLong = tooLong;
         this.settings = settings;
     }
@@ -79,7 +79,7 @@ public final class WorkerObserver {
                 .map(child -> part(child, resource, List.of(), Map.of()))
                 .toList();
         return new WorkerObservation(
-                WorkerSituation.unknown(resource.getSpec().getNodeName(), parts, Automatic.is(resource)),
+                WorkerSituation.unknown(resource.getSpec().getNodeName(), parts, AutomaticMaintenance.is(resource)),
                 all,
                 children,
                 Map.of(),
@@ -99,13 +99,13 @@ public final class WorkerObserver {
                 .map(child -> part(child, resource, snapshots, located))
                 .toList();
         EvictionPolicy evictions = locations.evicting(self, self.parts(requests), located, settings, now);
-        PendingPods.Found coming;
-        if (!Intent.wants(resource)) {
-            coming = Intent.dryRun(resource)
+        WorkerPodRehearser.Found coming;
+        if (!MaintenanceIntent.wants(resource)) {
+            coming = MaintenanceIntent.dryRun(resource)
                     ? pending.returning(resource, all, parts, now)
-                    : PendingPods.Found.unobserved(List.of());
+                    : WorkerPodRehearser.Found.unobserved(List.of());
         } else {
-            coming = entering(new EnteringWorker(self, requests, evictions, now), parts, cordon.isPresent());
+            coming = entering(new WorkerMaintenanceInputs(self, requests, evictions, now), parts, cordon.isPresent());
         }
         ProgressRecord progress = self.progress();
         boolean closed = progress.is(Fact.CLOSED);
@@ -124,10 +124,10 @@ public final class WorkerObserver {
                 closed || over,
                 progress.is(Fact.LEAVING),
                 uncordoned,
-                Intent.wants(resource) || over || !children.isEmpty() ? List.of() : labelledPods(resource),
+                MaintenanceIntent.wants(resource) || over || !children.isEmpty() ? List.of() : labelledPods(resource),
                 sinceLastPod(children, now).compareTo(tooLong) >= 0,
                 evictions,
-                Automatic.is(resource));
+                AutomaticMaintenance.is(resource));
         KnownClusters clusters = memory.of(self.namespace()).clusters();
         List<Position> waiting = coming.pods().stream()
                 .flatMap(pod -> clusters.positionOf(pod).stream())
@@ -135,7 +135,7 @@ public final class WorkerObserver {
         return new WorkerObservation(situation, all, children, coming.looks(), waiting);
     }
 
-    private PendingPods.Found entering(EnteringWorker e, List<WorkerPod> parts, boolean workerExists)
+    private WorkerPodRehearser.Found entering(WorkerMaintenanceInputs e, List<WorkerPod> parts, boolean workerExists)
             throws KubernetesException {
         String worker = e.resource().spec().getNodeName();
         List<String> known = e.resource().progress().pending().stream()
@@ -154,8 +154,9 @@ public final class WorkerObserver {
                 .toList();
         boolean needless = e.resource().dryRun()
                 ? !underWay.isEmpty()
-                : waiting.size() == known.size() && underWay.stream().anyMatch(p -> p.stage() == Stage.ENTERING);
-        return needless || !workerExists ? PendingPods.Found.unobserved(known) : pending.entering(e, waiting);
+                : waiting.size() == known.size()
+                        && underWay.stream().anyMatch(p -> p.stage() == MaintenanceStage.ENTERING);
+        return needless || !workerExists ? WorkerPodRehearser.Found.unobserved(known) : pending.entering(e, waiting);
     }
 
     private List<String> labelledPods(NodeMaintenance resource) throws KubernetesException {
@@ -181,12 +182,13 @@ public final class WorkerObserver {
     private static WorkerPod part(
             NodeMaintenance child, NodeMaintenance owner, List<Snapshot> snapshots, Map<String, PodLocation> located) {
         MaintenanceRequest m = MaintenanceRequest.of(child);
-        boolean visits =
-                snapshots.stream().flatMap(s -> s.record().of(m.uid()).stream()).anyMatch(PodRecord.Entry::visits);
+        boolean visits = snapshots.stream()
+                .flatMap(s -> s.record().of(m.uid()).stream())
+                .anyMatch(SnapshotRequestList.Entry::visits);
         // A dry run of the return to service also has to halt a pod that is still going into maintenance.
         boolean toStop = m.stage().enters()
-                && !Intent.wants(owner)
-                && Intent.dryRun(owner)
+                && !MaintenanceIntent.wants(owner)
+                && MaintenanceIntent.dryRun(owner)
                 && !m.spec().isDryRun();
         return new WorkerPod(
                 m.pod(),
@@ -197,7 +199,7 @@ public final class WorkerObserver {
                         ? Optional.of(Reason.BudgetRefuses)
                         : m.progress().stalledBy(),
                 StatusQuote.message(child),
-                m.scope() == Scope.MOVE,
+                m.scope() == MaintenanceScope.MOVE,
                 m.is(Fact.SERVES),
                 visits,
                 Optional.ofNullable(located.get(m.pod())));

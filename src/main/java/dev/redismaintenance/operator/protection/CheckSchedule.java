@@ -158,11 +158,11 @@ final class CheckSchedule {
         return inDoubt;
     }
 
-    synchronized void ended(ClusterCheck.Result result, Instant now) {
+    synchronized void ended(ProtectedClusterCheck.Result result, Instant now) {
         running = false;
-        inDoubt = result == ClusterCheck.Result.IN_DOUBT;
-        forcedAt = Optional.of(now.plus(RETRY)).filter(at -> result != ClusterCheck.Result.DONE);
-        lastCheck = result == ClusterCheck.Result.POSTPONED ? lastCheck : now;
+        inDoubt = result == ProtectedClusterCheck.Result.IN_DOUBT;
+        forcedAt = Optional.of(now.plus(RETRY)).filter(at -> result != ProtectedClusterCheck.Result.DONE);
+        lastCheck = result == ProtectedClusterCheck.Result.POSTPONED ? lastCheck : now;
         pause = RETRY;
     }
 

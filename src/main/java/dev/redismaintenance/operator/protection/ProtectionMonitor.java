@@ -3,8 +3,8 @@ package dev.redismaintenance.operator.protection;
 import dev.redismaintenance.api.ConditionStatus;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.kubernetes.KubernetesException;
-import dev.redismaintenance.kubernetes.RepairRequest;
-import dev.redismaintenance.kubernetes.StoredReport;
+import dev.redismaintenance.kubernetes.PlacementRepairRequest;
+import dev.redismaintenance.kubernetes.StoredProtectedCluster;
 import dev.redismaintenance.metrics.Metric;
 import dev.redismaintenance.metrics.Sample;
 import java.time.Duration;
@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Maintains a ProtectedCluster for each cluster that has opted in, by starting a {@link ClusterCheck} whenever a check
+ * Maintains a ProtectedCluster for each cluster that has opted in, by starting a {@link ProtectedClusterCheck} whenever a check
  * is due. Only one thread calls this class.
  */
 public final class ProtectionMonitor {
@@ -46,12 +46,12 @@ public final class ProtectionMonitor {
             ProtectionStatus.RESILIENT,
             Metric.CLUSTER_RESILIENT);
 
-    private final ClusterCheck check;
+    private final ProtectedClusterCheck check;
     private final Executor executor;
     private final Consumer<List<Sample>> metrics;
     private final Instant reachableFrom;
     private final BiConsumer<String, List<PodFacts>> repairs;
-    private final Map<Key, RoleMonitor> roles = new HashMap<>();
+    private final Map<Key, FailoverDetector> roles = new HashMap<>();
 
     /** For each ProtectedCluster, the resourceVersion for which a repair pass was last requested. */
     private final Map<Key, String> repairRequestedFor = new HashMap<>();
@@ -68,7 +68,7 @@ public final class ProtectionMonitor {
      * @param repairs receives a namespace and pods, and requests a pass that examines the placement of those pods
      */
     public ProtectionMonitor(
-            ClusterCheck check,
+            ProtectedClusterCheck check,
             Executor executor,
             Consumer<List<Sample>> metrics,
             BiConsumer<String, List<PodFacts>> repairs) {
@@ -92,7 +92,7 @@ public final class ProtectionMonitor {
                 group.report().ifPresent(report -> samples.addAll(samples(namespace, report)));
                 startDue(key, group, now);
             }
-            for (RepairRequest request : check.kubernetes().repairRequests(namespace)) {
+            for (PlacementRepairRequest request : check.kubernetes().repairRequests(namespace)) {
                 Key key = new Key(namespace, "repair/" + request.report().name());
                 present.add(key);
                 if (!request.report()
@@ -102,15 +102,16 @@ public final class ProtectionMonitor {
                 }
             }
         }
-        Stream.of(schedules, roles, repairRequestedFor).forEach(byKey -> byKey.keySet().retainAll(present));
+        Stream.of(schedules, roles, repairRequestedFor)
+                .forEach(byKey -> byKey.keySet().retainAll(present));
         metrics.accept(samples);
     }
 
     private void startDue(Key key, WorkloadGroup group, Instant now) {
         CheckSchedule schedule =
                 schedules.computeIfAbsent(key, absent -> new CheckSchedule(key.toString(), group, now));
-        RoleMonitor monitor = roles.computeIfAbsent(
-                key, absent -> new RoleMonitor(check.preview().servers(), now, key.hashCode()));
+        FailoverDetector monitor = roles.computeIfAbsent(
+                key, absent -> new FailoverDetector(check.preview().servers(), now, key.hashCode()));
         if (schedule.starts(group, now)) {
             executor.execute(() -> run(key, schedule, monitor));
         } else if (!group.workloads().isEmpty() && monitor.starts(now)) {
@@ -126,15 +127,15 @@ public final class ProtectionMonitor {
      * Runs one check. The group is looked up again, because an earlier check in the queue may have merged the group
      * with another group.
      */
-    private void run(Key key, CheckSchedule schedule, RoleMonitor monitor) {
+    private void run(Key key, CheckSchedule schedule, FailoverDetector monitor) {
         try {
             Optional<WorkloadGroup> group = check.groups(key.namespace()).stream()
                     .filter(one -> one.key().equals(key.group()))
                     .findFirst();
             boolean confirming =
                     schedule.isInDoubt() && !check.clock().instant().isBefore(reachableFrom);
-            ClusterCheck.Result result = group.isEmpty()
-                    ? ClusterCheck.Result.DONE
+            ProtectedClusterCheck.Result result = group.isEmpty()
+                    ? ProtectedClusterCheck.Result.DONE
                     : check.run(
                             key.namespace(),
                             group.get(),
@@ -164,7 +165,7 @@ public final class ProtectionMonitor {
         return lacksPermission ? !forbiddenLogged.getAndSet(true) : firstInARow;
     }
 
-    private static List<Sample> samples(String namespace, StoredReport report) {
+    private static List<Sample> samples(String namespace, StoredProtectedCluster report) {
         return report.status().stream()
                 .flatMap(status -> status.conditions().stream())
                 .filter(condition -> METRICS.containsKey(condition.type()))

@@ -65,9 +65,9 @@ record ProtectionStatus(Optional<ProtectedClusterStatus> before, Instant now) {
     record Findings(
             List<OptedInWorkload> workloads,
             ClusterView view,
-            Judgement hold,
+            ConditionResult hold,
             List<DrainForecast> forecasts,
-            Optional<Judgement> unchecked,
+            Optional<ConditionResult> unchecked,
             Optional<ManagingOperator> manager,
             Optional<ProtectedClusterStatus.Repair> repair,
             boolean swapping) {
@@ -159,7 +159,7 @@ record ProtectionStatus(Optional<ProtectedClusterStatus> before, Instant now) {
                 former.stream().mapToInt(workload -> workload.pods().size()).sum(),
                 ProtectionReason.AnnotationRemoved.name(),
                 TimeText.of(now),
-                List.of(condition(PROTECTED, Judgement.of(ProtectionReason.AnnotationRemoved))),
+                List.of(condition(PROTECTED, ConditionResult.of(ProtectionReason.AnnotationRemoved))),
                 former.stream()
                         .map(one -> new ProtectedClusterStatus.Workload(one.name(), null, null))
                         .toList(),
@@ -203,26 +203,26 @@ record ProtectionStatus(Optional<ProtectedClusterStatus> before, Instant now) {
      * Judges the condition Resilient. A finding that may be temporary is Unknown at first, and becomes False only if it
      * lasts. For example, the roles in a newly formed cluster are not final yet.
      */
-    private Judgement resilient(Findings found) {
+    private ConditionResult resilient(Findings found) {
         if (found.unchecked()
                 .filter(why -> why.reason().equals(ProtectionReason.MaintenanceRunning.name()))
                 .isPresent()) {
             return found.unchecked().get();
         }
         if (found.swapping()) {
-            return Judgement.of(ProtectionReason.RepairRunning);
+            return ConditionResult.of(ProtectionReason.RepairRunning);
         }
-        Judgement now = Resilience.of(
+        ConditionResult now = ResilienceCheck.of(
                         found.view(),
                         found.manager().map(ManagingOperator::name),
                         found.repair().filter(RepairStatus::proceeds).isPresent())
-                .precededBy(PeerCaveats.ofSpares(spares(found.view()), found.manager()));
+                .precededBy(ChartAndOperatorWarnings.ofSpares(spares(found.view()), found.manager()));
         boolean mayPass = now.reason().equals(ProtectionReason.CopyMissing.name())
                 || !found.view().agreed()
                 || !spares(found.view()).isEmpty();
         boolean passes = mayPass && (found.isCopying() || !lasts(RESILIENT, now.reason(), found));
         return passes && now.status() == ConditionStatus.False
-                ? new Judgement(ConditionStatus.Unknown, now.reason(), now.message())
+                ? new ConditionResult(ConditionStatus.Unknown, now.reason(), now.message())
                 : now;
     }
 
@@ -249,23 +249,24 @@ record ProtectionStatus(Optional<ProtectedClusterStatus> before, Instant now) {
                 || condition.reason().equals(ProtectionReason.AnnotationInherited.name());
     }
 
-    private static Judgement protection(Findings found) {
+    private static ConditionResult protection(Findings found) {
         if (found.hold().status() == ConditionStatus.False) {
             return found.hold();
         }
         if (found.isNoCluster()) {
-            return Judgement.of(ProtectionReason.NotACluster);
+            return ConditionResult.of(ProtectionReason.NotACluster);
         }
         Set<String> optedIn = found.ownPods().stream().map(PodFacts::name).collect(Collectors.toSet());
         Optional<String> outsider =
                 found.pods().stream().filter(pod -> !optedIn.contains(pod)).min(Comparator.naturalOrder());
         if (outsider.isPresent()) {
-            return Judgement.of(ProtectionReason.PartlyAnnotated, "Pod " + outsider.get() + " is one of them.");
+            return ConditionResult.of(ProtectionReason.PartlyAnnotated, "Pod " + outsider.get() + " is one of them.");
         }
         return found.workloads().stream()
                 .filter(workload -> workload.inherited() && found.hold().status() == ConditionStatus.True)
                 .findFirst()
-                .map(heir -> Judgement.of(ProtectionReason.AnnotationInherited, "Its name is " + heir.name() + "."))
+                .map(heir ->
+                        ConditionResult.of(ProtectionReason.AnnotationInherited, "Its name is " + heir.name() + "."))
                 .orElseGet(() -> withDeployments(found));
     }
 
@@ -273,18 +274,18 @@ record ProtectionStatus(Optional<ProtectedClusterStatus> before, Instant now) {
      * Adds a caveat if pods belong to a Deployment. The webhook does not hold the updates of a Deployment, because the
      * ReplicaSet controller deletes pods instead of evicting them.
      */
-    private static Judgement withDeployments(Findings found) {
+    private static ConditionResult withDeployments(Findings found) {
         boolean deployment = found.ownPods().stream()
                 .flatMap(pod -> pod.reach().controller().stream())
                 .anyMatch(controller -> controller.kind().equals("Deployment"));
         return deployment && found.hold().reason().equals(ProtectionReason.HeldByWebhook.name())
-                ? Judgement.of(
+                ? ConditionResult.of(
                         ProtectionReason.HeldByWebhook,
                         "It does not hold the updates of a Deployment: use StatefulSets for that.")
                 : found.hold();
     }
 
-    private static Judgement drainable(List<Worker> workers, Findings found) {
+    private static ConditionResult drainable(List<Worker> workers, Findings found) {
         List<Worker> held = workers.stream()
                 .filter(worker -> worker.drainable() != ConditionStatus.True)
                 .toList();
@@ -296,8 +297,8 @@ record ProtectionStatus(Optional<ProtectedClusterStatus> before, Instant now) {
             Stream<String> unchecked = Stream.of(
                             "The permissions of the Redis user were not checked, because it may not run ACL DRYRUN.")
                     .filter(text -> !found.view().hasKnownPermissions());
-            Optional<String> caveat = PeerCaveats.ofDrains(found.ownPods());
-            return Judgement.of(
+            Optional<String> caveat = ChartAndOperatorWarnings.ofDrains(found.ownPods());
+            return ConditionResult.of(
                     ProtectionReason.AllWorkersDrainable,
                     Stream.of(costs, unchecked, caveat.stream())
                             .flatMap(texts -> texts)
@@ -305,7 +306,7 @@ record ProtectionStatus(Optional<ProtectedClusterStatus> before, Instant now) {
         }
         String others = held.size() > 1 ? " and " + Plural.of(held.size() - 1L, "other worker") : "";
         Worker first = worst.get();
-        return new Judgement(
+        return new ConditionResult(
                 first.drainable(),
                 first.reason(),
                 "A drain of " + first.name() + others + (first.drainable() == ConditionStatus.False ? " would" : " may")
@@ -371,7 +372,7 @@ record ProtectionStatus(Optional<ProtectedClusterStatus> before, Instant now) {
                 .toList();
     }
 
-    private ClusterCondition condition(String type, Judgement judgement) {
+    private ClusterCondition condition(String type, ConditionResult judgement) {
         String since = find(before, type)
                 .filter(last -> last.status() == judgement.status())
                 .map(ClusterCondition::lastTransitionTime)

@@ -4,7 +4,7 @@ import dev.redismaintenance.api.ProtectedClusterStatus;
 import dev.redismaintenance.api.ProtectedClusterStatus.Repair;
 import dev.redismaintenance.cluster.pod.PlacementMode;
 import dev.redismaintenance.kubernetes.Kubernetes;
-import dev.redismaintenance.kubernetes.RepairRequest;
+import dev.redismaintenance.kubernetes.PlacementRepairRequest;
 import dev.redismaintenance.operator.report.EventReason;
 import dev.redismaintenance.operator.resource.ConditionList;
 import dev.redismaintenance.plan.repair.RepairDecision;
@@ -26,7 +26,7 @@ final class RepairStatus {
     private RepairStatus() {}
 
     /** @param seen the observed cluster, or empty if the placement needs no repair and no repair is under way */
-    static Optional<Repair> of(RepairRequest request, Optional<RepairSituation> seen) {
+    static Optional<Repair> of(PlacementRepairRequest request, Optional<RepairSituation> seen) {
         List<String> steps = seen.map(s -> new RepairPlanner(s).steps()).orElse(List.of());
         Optional<RepairDecision> invalid =
                 request.problem().map(text -> new RepairDecision.Done(RepairReason.InvalidPlacement, text));

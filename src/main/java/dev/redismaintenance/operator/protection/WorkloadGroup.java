@@ -5,7 +5,7 @@ import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.RepairRecord;
 import dev.redismaintenance.kubernetes.OptedInWorkload;
-import dev.redismaintenance.kubernetes.StoredReport;
+import dev.redismaintenance.kubernetes.StoredProtectedCluster;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -31,9 +31,10 @@ import java.util.stream.Stream;
  * @param former the listed workloads that have lost their annotation. This list is filled only if {@code workloads} is
  *     empty. If both lists are empty, the ProtectedCluster is obsolete
  */
-record WorkloadGroup(Optional<StoredReport> report, List<OptedInWorkload> workloads, List<OptedInWorkload> former) {
+record WorkloadGroup(
+        Optional<StoredProtectedCluster> report, List<OptedInWorkload> workloads, List<OptedInWorkload> former) {
 
-    WorkloadGroup(Optional<StoredReport> report, List<OptedInWorkload> workloads) {
+    WorkloadGroup(Optional<StoredProtectedCluster> report, List<OptedInWorkload> workloads) {
         this(report, workloads, List.of());
     }
 
@@ -57,11 +58,11 @@ record WorkloadGroup(Optional<StoredReport> report, List<OptedInWorkload> worklo
      * Returns a group for each ProtectedCluster, and a group for each workload that no ProtectedCluster lists. If two
      * ProtectedClusters list a workload, the first of them gets the workload.
      */
-    static List<WorkloadGroup> of(List<OptedInWorkload> workloads, List<StoredReport> reports) {
+    static List<WorkloadGroup> of(List<OptedInWorkload> workloads, List<StoredProtectedCluster> reports) {
         Map<String, OptedInWorkload> left = new TreeMap<>();
         workloads.forEach(workload -> left.put(workload.name(), workload));
         List<WorkloadGroup> groups = new ArrayList<>();
-        for (StoredReport report : reports) {
+        for (StoredProtectedCluster report : reports) {
             List<OptedInWorkload> listed = report.workloads().stream()
                     .map(ProtectedClusterStatus.Workload::name)
                     .sorted()
@@ -89,11 +90,11 @@ record WorkloadGroup(Optional<StoredReport> report, List<OptedInWorkload> worklo
     }
 
     RepairRecord repair() {
-        return report.map(StoredReport::repair).orElse(RepairRecord.NONE);
+        return report.map(StoredProtectedCluster::repair).orElse(RepairRecord.NONE);
     }
 
     Optional<ProtectedClusterStatus> status() {
-        return report.flatMap(StoredReport::status);
+        return report.flatMap(StoredProtectedCluster::status);
     }
 
     List<PodFacts> seeds() {

@@ -6,11 +6,11 @@ import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.cluster.text.Plural;
 import dev.redismaintenance.operator.resource.ConditionList;
 import dev.redismaintenance.operator.resource.Finding;
-import dev.redismaintenance.operator.resource.Intent;
-import dev.redismaintenance.operator.resource.PodFindings;
+import dev.redismaintenance.operator.resource.MaintenanceIntent;
+import dev.redismaintenance.operator.resource.PodFindingsAnnotation;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Reason;
-import dev.redismaintenance.plan.Remembered;
+import dev.redismaintenance.plan.RememberedFacts;
 import dev.redismaintenance.plan.Situation;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -26,35 +26,40 @@ public final class LostKeysReport {
 
     private LostKeysReport() {}
 
-    public static List<PodFindings.Entry> ofPod(NodeMaintenance resource, Situation s, Decision decision) {
-        boolean startsAgain = Intent.wants(resource) && decision.reason() == Reason.TakingSnapshot;
+    public static List<PodFindingsAnnotation.Entry> ofPod(NodeMaintenance resource, Situation s, Decision decision) {
+        boolean startsAgain = MaintenanceIntent.wants(resource) && decision.reason() == Reason.TakingSnapshot;
         return added(resource, s.remembered().lostKeys().stream().map(LostKeysReport::entry), startsAgain);
     }
 
-    static List<PodFindings.Entry> ofMachine(NodeMaintenance resource, List<NodeMaintenance> pods) {
+    static List<PodFindingsAnnotation.Entry> ofMachine(NodeMaintenance resource, List<NodeMaintenance> pods) {
         return added(
-                resource, pods.stream().flatMap(LostKeysReport::earlier), Intent.wants(resource) && pods.isEmpty());
+                resource,
+                pods.stream().flatMap(LostKeysReport::earlier),
+                MaintenanceIntent.wants(resource) && pods.isEmpty());
     }
 
-    static void add(ConditionList conditions, List<PodFindings.Entry> lost) {
+    static void add(ConditionList conditions, List<PodFindingsAnnotation.Entry> lost) {
         if (!lost.isEmpty()) {
-            String message = lost.stream().map(PodFindings.Entry::text).collect(Collectors.joining(". "));
+            String message =
+                    lost.stream().map(PodFindingsAnnotation.Entry::text).collect(Collectors.joining(". "));
             conditions.add(ConditionType.KeysLost, ConditionStatus.True, Finding.RestartedEmpty, message);
         }
     }
 
-    private static List<PodFindings.Entry> added(
-            NodeMaintenance resource, Stream<PodFindings.Entry> seen, boolean startsAgain) {
-        Stream<PodFindings.Entry> all = startsAgain ? seen : Stream.concat(earlier(resource), seen);
-        return PodFindings.firstOfEachPod(all).stream().limit(MOST_PODS).toList();
+    private static List<PodFindingsAnnotation.Entry> added(
+            NodeMaintenance resource, Stream<PodFindingsAnnotation.Entry> seen, boolean startsAgain) {
+        Stream<PodFindingsAnnotation.Entry> all = startsAgain ? seen : Stream.concat(earlier(resource), seen);
+        return PodFindingsAnnotation.firstOfEachPod(all).stream()
+                .limit(MOST_PODS)
+                .toList();
     }
 
-    private static Stream<PodFindings.Entry> earlier(NodeMaintenance resource) {
-        return PodFindings.of(resource, ConditionType.KeysLost, List.of(Finding.RestartedEmpty)).stream();
+    private static Stream<PodFindingsAnnotation.Entry> earlier(NodeMaintenance resource) {
+        return PodFindingsAnnotation.of(resource, ConditionType.KeysLost, List.of(Finding.RestartedEmpty)).stream();
     }
 
-    private static PodFindings.Entry entry(Remembered.LostKeys lost) {
-        return new PodFindings.Entry(
+    private static PodFindingsAnnotation.Entry entry(RememberedFacts.LostKeys lost) {
+        return new PodFindingsAnnotation.Entry(
                 lost.pod(),
                 Finding.RestartedEmpty,
                 "Primary " + lost.pod() + " restarted during the maintenance with " + Plural.of(lost.after(), "key")

@@ -51,13 +51,13 @@ final class MaintenanceRisks {
      *
      * @param machineDown whether all nodes on the worker of the pod in maintenance count as down
      */
-    static Stream<Remark> of(Situation s, boolean machineDown) {
+    static Stream<ConditionSentence> of(Situation s, boolean machineDown) {
         return s.recorded()
                 .map(r -> new MaintenanceRisks(s, r.placement(), machineDown ? s.machineOfTarget() : Set.of()).all())
                 .orElseGet(Stream::empty);
     }
 
-    private Stream<Remark> all() {
+    private Stream<ConditionSentence> all() {
         return Stream.of(
                         fewerVoters().stream(),
                         primariesTogether(),
@@ -68,7 +68,7 @@ final class MaintenanceRisks {
                 .flatMap(risks -> risks);
     }
 
-    private Optional<Remark> fewerVoters() {
+    private Optional<ConditionSentence> fewerVoters() {
         long were = votersBefore().count();
         long are = s.view().voters().count();
         if (s.transfers().isEmpty() || survives(are) >= survives(were)) {
@@ -79,10 +79,11 @@ final class MaintenanceRisks {
                         + "lost if it comes back empty"
                 : "replicas are promoted after " + Plural.of(survives(are), "failure") + " at a time instead of "
                         + survives(were);
-        return Optional.of(new Remark(Finding.FewerVoters, "Only " + are + " of " + were + " primaries vote: " + cost));
+        return Optional.of(
+                new ConditionSentence(Finding.FewerVoters, "Only " + are + " of " + were + " primaries vote: " + cost));
     }
 
-    private Stream<Remark> primariesTogether() {
+    private Stream<ConditionSentence> primariesTogether() {
         long voters = s.view().voters().count();
         Map<String, Long> were = countEach(votersBefore().flatMap(p -> p.kubernetesNode().stream()));
         long survived = survives(votersBefore().count());
@@ -91,7 +92,7 @@ final class MaintenanceRisks {
                 .filter(on -> on.getValue() > 1
                         && on.getValue() > survives(voters)
                         && were.getOrDefault(on.getKey(), 0L) <= survived)
-                .map(on -> new Remark(
+                .map(on -> new ConditionSentence(
                         Finding.PrimariesTogether,
                         "Worker " + on.getKey() + " has " + on.getValue() + " of " + voters
                                 + " voting primaries: if it fails, no replica is promoted"));
@@ -104,12 +105,12 @@ final class MaintenanceRisks {
                 .toList();
     }
 
-    private Optional<Remark> noRoomToReturn() {
+    private Optional<ConditionSentence> noRoomToReturn() {
         return s.target()
                 .filter(node -> node.reachable() && !takers().isEmpty())
                 .map(node -> Room.forReturn(s.view(), node, s.rights().keyLoss()))
                 .filter(room -> recorded.dataBytes() * GROWTH > room)
-                .map(room -> new Remark(
+                .map(room -> new ConditionSentence(
                         Finding.NoRoomToReturn,
                         "The return of the slots may be refused: they hold about " + Bytes.text(recorded.dataBytes())
                                 + ", and "
@@ -117,7 +118,7 @@ final class MaintenanceRisks {
                                 + "; raise its maxmemory or the memory limit of its container before the end"));
     }
 
-    private Stream<Remark> slotsOnOthers() {
+    private Stream<ConditionSentence> slotsOnOthers() {
         List<Member> takers = takers();
         if (takers.isEmpty()) {
             return Stream.empty();
@@ -158,7 +159,7 @@ final class MaintenanceRisks {
                     "While Redis moves slots atomically, a source that stalls and is replaced can still hand over its old data: "
                             + "the writes since that failover are lost, unless the operator is running");
         }
-        return sentences.stream().map(sentence -> new Remark(Finding.SlotsOnOthers, sentence));
+        return sentences.stream().map(sentence -> new ConditionSentence(Finding.SlotsOnOthers, sentence));
     }
 
     /** Valkey replicates {@code CLUSTER SETSLOT}. Redis does not (measured, 7.0 and 8.0). */
@@ -194,8 +195,8 @@ final class MaintenanceRisks {
      * for its failed primary, and loses nothing that is in the AOF. With a replica, the shard fails over, which is
      * faster but can lose writes.
      */
-    private Optional<Remark> onlyReplica() {
-        return Optional.of(new Remark(
+    private Optional<ConditionSentence> onlyReplica() {
+        return Optional.of(new ConditionSentence(
                         Finding.TemporaryReplica,
                         "The shard of " + recorded.podName()
                                 + " has a replica only during the maintenance: if its primary fails, the "
@@ -218,7 +219,7 @@ final class MaintenanceRisks {
      * pod's worker, and the shards that have lent a replica as a spare. In the maintenance of a whole worker, a pod
      * omits the shards of the worker's other pods, because the worker's status quotes all its pods.
      */
-    private Stream<Remark> fewerReplicas() {
+    private Stream<ConditionSentence> fewerReplicas() {
         Stream<NodeId> lenders = s.loans().stream().flatMap(loan -> loan.former().stream());
         Stream<NodeId> leaving = Stream.concat(
                 Stream.of(recorded.node()),
@@ -230,7 +231,7 @@ final class MaintenanceRisks {
                 .flatMap(primary -> fewerReplicas(primary).stream());
     }
 
-    private Optional<Remark> fewerReplicas(Member primary) {
+    private Optional<ConditionSentence> fewerReplicas(Member primary) {
         long had = votersBefore()
                 .filter(was -> was.slots().intersects(primary.slots()))
                 .mapToLong(was -> replicasBefore(was.id()))
@@ -247,7 +248,7 @@ final class MaintenanceRisks {
         boolean dependsOnSpare =
                 has == 0 && hasTemporaryReplica() && s.ownersOfShard().contains(primary);
         return has < had || dependsOnSpare
-                ? Optional.of(new Remark(Finding.FewerReplicas, subject + " has " + cost))
+                ? Optional.of(new ConditionSentence(Finding.FewerReplicas, subject + " has " + cost))
                 : Optional.empty();
     }
 

@@ -8,8 +8,8 @@ import dev.redismaintenance.api.NodeMaintenanceStatus;
 import dev.redismaintenance.operator.resource.Children;
 import dev.redismaintenance.operator.resource.ConditionList;
 import dev.redismaintenance.operator.resource.Finding;
-import dev.redismaintenance.operator.resource.Intent;
-import dev.redismaintenance.operator.resource.PodFindings;
+import dev.redismaintenance.operator.resource.MaintenanceIntent;
+import dev.redismaintenance.operator.resource.PodFindingsAnnotation;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -18,15 +18,15 @@ import java.util.stream.Stream;
 
 /**
  * The pods of a worker that came back otherwise than as recorded. The NodeMaintenance of a pod is gone when it has ended, so the worker's
- * notes its outcome in {@link PodFindings}, and the pod's stays until then.
+ * notes its outcome in {@link PodFindingsAnnotation}, and the pod's stays until then.
  */
-public record Outcomes(List<PodFindings.Entry> entries) {
+public record Outcomes(List<PodFindingsAnnotation.Entry> entries) {
     private static final List<Finding> WORST_FIRST = List.of(Finding.LeftInPlace, Finding.EndedElsewhere, Finding.WithDifferences);
 
     static Outcomes of(NodeMaintenance worker, List<NodeMaintenance> children) {
-        Stream<PodFindings.Entry> ended = children.stream().flatMap(child -> ended(child, child.getStatus()).stream());
-        Stream<PodFindings.Entry> all = Stream.concat(PodFindings.of(worker, ConditionType.Restored, WORST_FIRST).stream(), ended);
-        return new Outcomes(Intent.wants(worker) ? List.of() : PodFindings.firstOfEachPod(all));
+        Stream<PodFindingsAnnotation.Entry> ended = children.stream().flatMap(child -> ended(child, child.getStatus()).stream());
+        Stream<PodFindingsAnnotation.Entry> all = Stream.concat(PodFindingsAnnotation.of(worker, ConditionType.Restored, WORST_FIRST).stream(), ended);
+        return new Outcomes(MaintenanceIntent.wants(worker) ? List.of() : PodFindingsAnnotation.firstOfEachPod(all));
     }
 
     boolean asRecorded() {
@@ -34,11 +34,11 @@ public record Outcomes(List<PodFindings.Entry> entries) {
     }
 
     Finding worst() {
-        return entries.stream().map(PodFindings.Entry::reason).min(Comparator.comparing(WORST_FIRST::indexOf)).orElse(Finding.AsRecorded);
+        return entries.stream().map(PodFindingsAnnotation.Entry::reason).min(Comparator.comparing(WORST_FIRST::indexOf)).orElse(Finding.AsRecorded);
     }
 
     String told() {
-        return entries.stream().map(PodFindings.Entry::text).collect(Collectors.joining("; "));
+        return entries.stream().map(PodFindingsAnnotation.Entry::text).collect(Collectors.joining("; "));
     }
 
     /** Returns whether the maintenance of a pod has ended otherwise than as recorded. */
@@ -49,13 +49,13 @@ public record Outcomes(List<PodFindings.Entry> entries) {
     /** Returns whether such a maintenance may go: its worker's does not end, has noted the outcome, or has no room for it. */
     public static boolean noted(NodeMaintenance child, List<NodeMaintenance> all) {
         return Children.owner(child, all)
-                .filter(worker -> !Intent.wants(worker))
-                .map(worker -> PodFindings.stored(worker).stream().filter(e -> WORST_FIRST.contains(e.reason())).toList())
-                .map(noted -> PodFindings.isFull(noted) || noted.stream().anyMatch(e -> e.pod().equals(child.getSpec().getPodName())))
+                .filter(worker -> !MaintenanceIntent.wants(worker))
+                .map(worker -> PodFindingsAnnotation.stored(worker).stream().filter(e -> WORST_FIRST.contains(e.reason())).toList())
+                .map(noted -> PodFindingsAnnotation.isFull(noted) || noted.stream().anyMatch(e -> e.pod().equals(child.getSpec().getPodName())))
                 .orElse(true);
     }
 
-    private static Optional<PodFindings.Entry> ended(NodeMaintenance child, NodeMaintenanceStatus status) {
+    private static Optional<PodFindingsAnnotation.Entry> ended(NodeMaintenance child, NodeMaintenanceStatus status) {
         boolean over = child.isMarkedForDeletion()
                 && status != null
                 && ConditionList.find(status.getConditions(), ConditionType.Ready)
@@ -64,6 +64,6 @@ public record Outcomes(List<PodFindings.Entry> entries) {
         String pod = child.getSpec().getPodName();
         Optional<Condition> restored = over ? ConditionList.find(status.getConditions(), ConditionType.Restored) : Optional.empty();
         return restored.flatMap(c -> Finding.of(c).filter(WORST_FIRST::contains)
-                .map(reason -> new PodFindings.Entry(pod, reason, "pod " + pod + ": " + c.getMessage())));
+                .map(reason -> new PodFindingsAnnotation.Entry(pod, reason, "pod " + pod + ": " + c.getMessage())));
     }
 }

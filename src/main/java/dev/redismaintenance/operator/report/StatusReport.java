@@ -25,23 +25,23 @@ import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.cluster.view.Placement;
 import dev.redismaintenance.gate.GateName;
 import dev.redismaintenance.gate.Verdict;
-import dev.redismaintenance.operator.resource.Automatic;
+import dev.redismaintenance.operator.resource.AutomaticMaintenance;
 import dev.redismaintenance.operator.resource.ConditionList;
-import dev.redismaintenance.operator.resource.EarlierStatus;
+import dev.redismaintenance.operator.resource.LegacyStatusReader;
 import dev.redismaintenance.operator.resource.FieldAuthor;
 import dev.redismaintenance.operator.resource.Finding;
-import dev.redismaintenance.operator.resource.Intent;
+import dev.redismaintenance.operator.resource.MaintenanceIntent;
 import dev.redismaintenance.operator.resource.MaintenanceRequest;
-import dev.redismaintenance.operator.resource.Reported;
+import dev.redismaintenance.operator.resource.ReportedStatus;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Recorded;
-import dev.redismaintenance.plan.Relocation;
+import dev.redismaintenance.plan.MovedPodRisks;
 import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.Trouble;
 import dev.redismaintenance.plan.pod.Differences;
 import dev.redismaintenance.plan.pod.LeftBehind;
-import dev.redismaintenance.plan.pod.Promotion;
+import dev.redismaintenance.plan.pod.UnplannedPromotion;
 import dev.redismaintenance.plan.pod.RefusingServer;
 import dev.redismaintenance.plan.pod.WantedSnapshot;
 import dev.redismaintenance.plan.rehearsal.Rehearsal;
@@ -80,13 +80,13 @@ public final class StatusReport {
             boolean stuck, Duration overdueAfter, String now) {
         this.resource = resource;
         this.looked = !situation.equals(Situation.NOTHING_SEEN);
-        this.s = Intent.wants(resource) ? situation : situation.toRestore();
+        this.s = MaintenanceIntent.wants(resource) ? situation : situation.toRestore();
         this.decision = considered.decision();
         this.previous = Optional.ofNullable(resource.getStatus()).orElseGet(NodeMaintenanceStatus::new);
         this.rehearsal = considered.rehearsal();
         this.considered = considered;
         this.wanted = wanted;
-        this.entering = Intent.wants(resource);
+        this.entering = MaintenanceIntent.wants(resource);
         this.stuck = stuck;
         this.overdueAfter = overdueAfter;
         this.now = Instant.parse(now);
@@ -138,13 +138,13 @@ public final class StatusReport {
         Optional<String> since = since();
         since.ifPresent(this::overdue);
         if (entering && !s.hasLeft()) {
-            RiskReport.entering(conditions, s, MaintenanceRequest.of(resource, List.of()).toPlan(now), decision, rehearsal);
+            RiskConditions.entering(conditions, s, MaintenanceRequest.of(resource, List.of()).toPlan(now), decision, rehearsal);
         } else if (!entering) {
-            RiskReport.leaving(conditions, s, decision);
+            RiskConditions.leaving(conditions, s, decision);
         }
         LostKeysReport.add(conditions, LostKeysReport.ofPod(resource, s, decision));
-        ClientReport.ofPod(conditions, s, considered, entering);
-        if (snapshot().or(this::missed).isPresent() && !EarlierStatus.mayHaveForbiddenPromotion(resource)) {
+        ClientConditions.ofPod(conditions, s, considered, entering);
+        if (snapshot().or(this::missed).isPresent() && !LegacyStatusReader.mayHaveForbiddenPromotion(resource)) {
             conditions.add(ConditionType.SameVersion, True, Finding.NoEarlierVersion, Finding.NoEarlierVersion.sentence());
         }
         status.setConditions(conditions.list());
@@ -179,13 +179,13 @@ public final class StatusReport {
     }
 
     private void overdue(String since) {
-        Overdue.told("pod " + resource.getSpec().getPodName(), since, Intent.why(resource), overdueAfter, now)
+        Overdue.told("pod " + resource.getSpec().getPodName(), since, MaintenanceIntent.why(resource), overdueAfter, now)
                 .ifPresent(message -> conditions.add(ConditionType.Overdue, True, Finding.ClosedForLong, message));
     }
 
     /** Who has it closed, since when and why, as the mark would say it. */
     static String who(NodeMaintenance m, String since) {
-        return "by " + m.getMetadata().getName() + " at " + since + (Intent.why(m).isEmpty() ? "" : ": " + Intent.why(m));
+        return "by " + m.getMetadata().getName() + " at " + since + (MaintenanceIntent.why(m).isEmpty() ? "" : ": " + MaintenanceIntent.why(m));
     }
 
     private void summary() {
@@ -215,7 +215,7 @@ public final class StatusReport {
         if (endedElsewhere()) {
             return Reason.EndedElsewhere;
         }
-        boolean nothingToUndo = restoredBefore().isEmpty() && !Reported.notedBegun(resource);
+        boolean nothingToUndo = restoredBefore().isEmpty() && !ReportedStatus.notedBegun(resource);
         if (nothingToUndo) {
             return decision.reason();
         }
@@ -268,7 +268,7 @@ public final class StatusReport {
             return wanted.flatMap(w -> w.found().map(p -> new SnapshotStatus(w.name(), p.takenAt(), SnapshotOrigin.Requested)));
         }
         // A dry run only watches the snapshot of another maintenance.
-        return s.recorded().filter(Recorded::thisActivation).filter(r -> r.admission().listed() || !entering || !Intent.dryRun(resource))
+        return s.recorded().filter(Recorded::thisActivation).filter(r -> r.admission().listed() || !entering || !MaintenanceIntent.dryRun(resource))
                 .map(r -> new SnapshotStatus(r.snapshot(), r.placement().takenAt(), origin(r)));
     }
 
@@ -341,13 +341,13 @@ public final class StatusReport {
 
     private void shardsMigrated() {
         Optional<Member> node = s.target();
-        Optional<Instant> promoted = entering ? Promotion.since(s, MaintenanceRequest.of(resource, List.of()).toPlan(now))
+        Optional<Instant> promoted = entering ? UnplannedPromotion.since(s, MaintenanceRequest.of(resource, List.of()).toPlan(now))
                 : Optional.empty();
         if (node.isEmpty()) {
             conditions.add(ConditionType.ShardsMigrated, Unknown, Finding.NodeUnknown, Finding.NodeUnknown.sentence());
         } else if (promoted.isPresent()) {
             conditions.keep(new Condition(ConditionType.ShardsMigrated, False, resource.getMetadata().getGeneration(),
-                    TimeText.of(promoted.get()), Finding.Promoted.name(), Promotion.text(s)));
+                    TimeText.of(promoted.get()), Finding.Promoted.name(), UnplannedPromotion.text(s)));
         } else if (node.get().voter()) {
             conditions.add(ConditionType.ShardsMigrated, False, Finding.OwnsSlots, node.get().name() + " owns the slots " + node.get().slots());
         } else {
@@ -388,7 +388,7 @@ public final class StatusReport {
     /** What the gate says is what counts: whether the pod then is Ready is its server's affair. */
     private void endpointsRebound() {
         boolean gone = s.pod().isEmpty() && s.recorded().map(r -> r.placement().gated()).orElse(true);
-        if (Automatic.requestedBy(resource).isPresent()) {
+        if (AutomaticMaintenance.requestedBy(resource).isPresent()) {
             conditions.add(ConditionType.EndpointsRebound, Unknown, Finding.NotApplicable,
                     "a maintenance that the webhook has started keeps the pod in its Services");
         } else if (gone) {
@@ -411,7 +411,7 @@ public final class StatusReport {
         boolean cleaningUp = Set.of(Reason.CleaningUp, Reason.ReturningToService, Reason.Restored).contains(decision.reason());
         boolean unseen = s.recorded().isEmpty() && refusedByApiServer();
         // only the maintenance that ends last sees the final placement, which may be after it was found restored
-        boolean risky = cleaningUp && !resource.getSpec().isSkipShardsRestore() && Relocation.of(s).flatMap(Relocation::warning).isPresent();
+        boolean risky = cleaningUp && !resource.getSpec().isSkipShardsRestore() && MovedPodRisks.of(s).flatMap(MovedPodRisks::warning).isPresent();
         if (before.isPresent() && !risky && (s.recorded().isPresent() && cleaningUp || unseen)) {
             conditions.keep(before.get());
         } else if (endedElsewhere()) {
@@ -433,12 +433,12 @@ public final class StatusReport {
 
     /** It had begun, and neither snapshot nor mark is there to say so. */
     private boolean lostTrack() {
-        return decision instanceof Decision.Done && decision.reason() == Reason.NotInMaintenance && Reported.notedBegun(resource);
+        return decision instanceof Decision.Done && decision.reason() == Reason.NotInMaintenance && ReportedStatus.notedBegun(resource);
     }
 
     /** Who asked for it is told, and all that a person may want to put right: after this nothing in the cluster says it any more. */
     private String leftInPlace() {
-        String asked = Intent.endsWithNamespace(resource) ? "Put back into service without restoring, because the namespace is being "
+        String asked = MaintenanceIntent.endsWithNamespace(resource) ? "Put back into service without restoring, because the namespace is being "
                 + "deleted."
                 : "Put back into service without restoring, because of spec.skipShardsRestore ("
                         + FieldAuthor.of(resource, "skipShardsRestore") + ").";
@@ -462,7 +462,7 @@ public final class StatusReport {
         Optional<Member> member = s.target();
         node.setPodName(resource.getSpec().getPodName());
         s.node().map(NodeId::value).ifPresent(node::setNodeId);
-        s.pod().flatMap(PodFacts::kubernetesNode).or(() -> Reported.lastWorker(resource, s.pod())).ifPresent(node::setKubernetesNode);
+        s.pod().flatMap(PodFacts::kubernetesNode).or(() -> ReportedStatus.lastWorker(resource, s.pod())).ifPresent(node::setKubernetesNode);
         node.setRole(member.map(m -> m.role() == Role.PRIMARY ? NodeRole.PRIMARY : NodeRole.REPLICA).orElse(NodeRole.UNKNOWN));
         boolean closed = s.mark().filter(m -> !m.open()).isPresent() || entering && s.pod().isEmpty() && s.begun();
         String shards = (member.filter(Member::voter).isPresent() ? 1 : 0) + "/" + (closed ? 0 : 1);

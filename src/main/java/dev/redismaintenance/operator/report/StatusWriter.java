@@ -6,10 +6,10 @@ import dev.redismaintenance.api.NodeMaintenanceStatus;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.operator.memory.ReportedErrors;
-import dev.redismaintenance.operator.resource.Automatic;
+import dev.redismaintenance.operator.resource.AutomaticMaintenance;
 import dev.redismaintenance.operator.resource.ConditionList;
-import dev.redismaintenance.operator.resource.Intent;
-import dev.redismaintenance.operator.resource.PodFindings;
+import dev.redismaintenance.operator.resource.MaintenanceIntent;
+import dev.redismaintenance.operator.resource.PodFindingsAnnotation;
 import dev.redismaintenance.operator.resource.ProgressReader;
 import dev.redismaintenance.plan.Reason;
 import java.util.List;
@@ -44,7 +44,7 @@ public record StatusWriter(Kubernetes kubernetes) {
             kubernetes.writeStatus(resource, status);
         } catch (KubernetesException e) {
             boolean first = errors.invalidStatus().isEmpty();
-            errors.statusRefused(status, e, Intent.wants(resource));
+            errors.statusRefused(status, e, MaintenanceIntent.wants(resource));
             if (!e.refused()) {
                 throw e;
             }
@@ -59,15 +59,15 @@ public record StatusWriter(Kubernetes kubernetes) {
     }
 
     /** Stores the findings from which the next status is written, if they have changed. */
-    public void store(NodeMaintenance resource, List<PodFindings.Entry> findings) throws KubernetesException {
-        if (findings.equals(PodFindings.stored(resource))) {
+    public void store(NodeMaintenance resource, List<PodFindingsAnnotation.Entry> findings) throws KubernetesException {
+        if (findings.equals(PodFindingsAnnotation.stored(resource))) {
             return;
         }
         try {
             if (findings.isEmpty()) {
-                kubernetes.removeAnnotation(resource, PodFindings.ANNOTATION);
+                kubernetes.removeAnnotation(resource, PodFindingsAnnotation.ANNOTATION);
             } else {
-                kubernetes.annotateMaintenance(resource, PodFindings.ANNOTATION, PodFindings.write(findings));
+                kubernetes.annotateMaintenance(resource, PodFindingsAnnotation.ANNOTATION, PodFindingsAnnotation.write(findings));
             }
         } catch (KubernetesException e) {
             e.unlessForbidden();
@@ -82,7 +82,7 @@ public record StatusWriter(Kubernetes kubernetes) {
                     + "server reports. Ending the maintenance continues anyway. "
                     + e.getMessage(), "" + resource.getMetadata().getGeneration()), true);
         }
-        if (Intent.wants(resource)) {
+        if (MaintenanceIntent.wants(resource)) {
             throw e;
         }
     }
@@ -107,7 +107,7 @@ public record StatusWriter(Kubernetes kubernetes) {
             // the loop logs steps and states, and the other events of a healthy run only repeat those
             boolean ofReady = ConditionList.find(status.getConditions(), ConditionType.Ready)
                     .filter(now -> now.getReason().equals(event.reason()) && now.getMessage().equals(event.message())).isPresent();
-            boolean namesWhoAndWhy = WHO_AND_WHY.contains(event.reason()) && !Automatic.is(resource);
+            boolean namesWhoAndWhy = WHO_AND_WHY.contains(event.reason()) && !AutomaticMaintenance.is(resource);
             LOG.atLevel((event.warning() && !ofReady) || namesWhoAndWhy ? Level.INFO : Level.DEBUG).log("{}: {}", event.reason(), event.message());
             tell(resource, event, refusalInStatus);
         }
@@ -122,7 +122,7 @@ public record StatusWriter(Kubernetes kubernetes) {
         try {
             kubernetes.event(resource, event);
         } catch (KubernetesException e) {
-            if (!(e.forbidden() && dispensable) && !(e.refused() && !Intent.wants(resource))) {
+            if (!(e.forbidden() && dispensable) && !(e.refused() && !MaintenanceIntent.wants(resource))) {
                 throw e;
             }
             LOG.warn("the event {} is not published: {}", event.reason(), e.getMessage());

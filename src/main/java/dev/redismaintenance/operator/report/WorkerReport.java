@@ -20,12 +20,12 @@ import dev.redismaintenance.cluster.view.Position;
 import dev.redismaintenance.operator.observe.WorkerObservation;
 import dev.redismaintenance.operator.resource.ConditionList;
 import dev.redismaintenance.operator.resource.Finding;
-import dev.redismaintenance.operator.resource.Intent;
-import dev.redismaintenance.operator.resource.PodFindings;
-import dev.redismaintenance.operator.resource.Reported;
+import dev.redismaintenance.operator.resource.MaintenanceIntent;
+import dev.redismaintenance.operator.resource.PodFindingsAnnotation;
+import dev.redismaintenance.operator.resource.ReportedStatus;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Reason;
-import dev.redismaintenance.plan.Stage;
+import dev.redismaintenance.plan.MaintenanceStage;
 import dev.redismaintenance.plan.Step;
 import dev.redismaintenance.plan.machine.WorkerPlanner;
 import dev.redismaintenance.plan.machine.WorkerPod;
@@ -67,7 +67,7 @@ public final class WorkerReport {
         this.decision = decision;
         this.stuck = stuck;
         this.previous = Optional.ofNullable(resource.getStatus()).orElseGet(NodeMaintenanceStatus::new);
-        this.entering = Intent.wants(resource);
+        this.entering = MaintenanceIntent.wants(resource);
         this.now = now;
         this.overdueAfter = overdueAfter;
         this.conditions = new ConditionList(resource, now);
@@ -84,7 +84,7 @@ public final class WorkerReport {
     }
 
     /** Returns what has to be stored before the status is written. */
-    public static List<PodFindings.Entry> findings(NodeMaintenance resource, List<NodeMaintenance> children) {
+    public static List<PodFindingsAnnotation.Entry> findings(NodeMaintenance resource, List<NodeMaintenance> children) {
         return Stream.concat(LostKeysReport.ofMachine(resource, children).stream(), Outcomes.of(resource, children).entries().stream())
                 .toList();
     }
@@ -97,9 +97,9 @@ public final class WorkerReport {
         StatusReport.STEPS.forEach(this::step);
         restored();
         overdue().ifPresent(message -> conditions.add(ConditionType.Overdue, True, Finding.ClosedForLong, message));
-        RiskReport.ofMachine(conditions, seen, entering);
+        RiskConditions.ofMachine(conditions, seen, entering);
         LostKeysReport.add(conditions, LostKeysReport.ofMachine(resource, seen.children()));
-        ClientReport.ofMachine(conditions, resource, seen);
+        ClientConditions.ofMachine(conditions, resource, seen);
         status.setConditions(conditions.list());
         List<NodeStatus> nodes = nodes();
         status.setNodes(nodes);
@@ -113,7 +113,7 @@ public final class WorkerReport {
         since().ifPresent(status::setSince);
         children().map(c -> c.getStatus().getMove()).filter(Objects::nonNull).findFirst().ifPresent(status::setMove);
         tolerance().ifPresent(status::setFailureTolerance);
-        if (Intent.dryRun(resource)) {
+        if (MaintenanceIntent.dryRun(resource)) {
             status.setPlan(plan());
         }
         return status;
@@ -121,14 +121,14 @@ public final class WorkerReport {
 
     /** Those that have a status. */
     private Stream<NodeMaintenance> children() {
-        return seen.children().stream().filter(Reported::exists);
+        return seen.children().stream().filter(ReportedStatus::exists);
     }
 
     /** As its first pod says; without any, by its own time. */
     private Optional<String> overdue() {
         return children().flatMap(c -> ConditionList.find(c, ConditionType.Overdue).stream()).map(Condition::getMessage).findFirst()
                 .or(() -> seen.children().isEmpty() ? since().flatMap(at -> Overdue.told("worker " + s.kubernetesNode(), at,
-                Intent.why(resource), overdueAfter, Instant.parse(now)))
+                MaintenanceIntent.why(resource), overdueAfter, Instant.parse(now)))
                         : Optional.empty());
     }
 
@@ -158,7 +158,7 @@ public final class WorkerReport {
     /** As the first says for whom it is not so; as all say where it is. */
     private void step(ConditionType type) {
         // what a pod is on another worker says nothing about this one
-        List<NodeMaintenance> all = seen.children().stream().filter(c -> !entering || !Reported.closedBy(c, Finding.ServesElsewhere))
+        List<NodeMaintenance> all = seen.children().stream().filter(c -> !entering || !ReportedStatus.closedBy(c, Finding.ServesElsewhere))
                 .toList();
         boolean toCome = s.parts().stream().anyMatch(p -> !p.begun());
         Optional<NodeMaintenance> lacking = all.stream().filter(c -> ConditionList.find(c, type).filter(found -> found.getStatus() == True).isEmpty()).findFirst();
@@ -201,7 +201,7 @@ public final class WorkerReport {
         return children().flatMap(c -> c.getStatus().getNodes().stream().findFirst().stream()
                 .filter(n -> n.getKubernetesNode() != null && !n.getKubernetesNode().equals(s.kubernetesNode()))
                 .map(n -> "pod " + n.getPodName() + " now runs on worker " + n.getKubernetesNode()
-                        + (Reported.closedBy(c, Finding.ServesElsewhere) ? ""
+                        + (ReportedStatus.closedBy(c, Finding.ServesElsewhere) ? ""
                                 : " and stays in maintenance there. To have it serve there, delete its NodeMaintenance " + c.getMetadata().getName()))).toList();
     }
 
@@ -214,7 +214,7 @@ public final class WorkerReport {
         boolean done = decision instanceof Decision.Done;
         Optional<Condition> stands = conditions.before(ConditionType.Restored).filter(c -> c.getStatus() != False && done);
         boolean toNote = !entering && !outcomes.asRecorded();
-        if (Intent.dryRun(resource) && !done && !toNote) {
+        if (MaintenanceIntent.dryRun(resource) && !done && !toNote) {
             // a way out that has begun is still known when the dry run ends
             conditions.before(ConditionType.Restored).ifPresent(conditions::keep);
             return;
@@ -283,7 +283,7 @@ public final class WorkerReport {
             return decision.gates().stream().map(PlanReport::gate).toList();
         }
         List<NodeMaintenance> all = children().toList();
-        Set<String> busy = Set.copyOf(s.parts().stream().filter(p -> p.begun() && p.stage() != Stage.RELEASED)
+        Set<String> busy = Set.copyOf(s.parts().stream().filter(p -> p.begun() && p.stage() != MaintenanceStage.RELEASED)
                 .map(WorkerPod::pod).toList());
         return all.stream().filter(c -> busy.contains(c.getSpec().getPodName())).findFirst()
                 .or(() -> all.isEmpty() ? Optional.empty() : Optional.of(all.get(all.size() - 1))).map(c -> c.getStatus().getGates()).orElse(List.of());

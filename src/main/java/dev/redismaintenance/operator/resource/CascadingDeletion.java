@@ -26,7 +26,7 @@ public final class CascadingDeletion {
      */
     public static List<NodeMaintenance> ignoredIn(List<NodeMaintenance> all) {
         List<NodeMaintenance> owners = all.stream()
-                .filter(m -> Intent.hasNodeName(m) && m.isMarkedForDeletion())
+                .filter(m -> MaintenanceIntent.hasNodeName(m) && m.isMarkedForDeletion())
                 .toList();
         return all.stream()
                 .map(m -> owners.stream()

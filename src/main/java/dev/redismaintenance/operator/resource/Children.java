@@ -5,7 +5,7 @@ import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.api.NodeMaintenanceSpec;
 import dev.redismaintenance.cluster.pod.Mark;
 import dev.redismaintenance.cluster.pod.PodFacts;
-import dev.redismaintenance.plan.Scope;
+import dev.redismaintenance.plan.MaintenanceScope;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.OwnerReferenceBuilder;
@@ -70,17 +70,17 @@ public final class Children {
     }
 
     public static Optional<NodeMaintenance> owner(NodeMaintenance child, List<NodeMaintenance> all) {
-        return all.stream().filter(m -> Intent.hasNodeName(m) && ownedBy(child, m)).findFirst();
+        return all.stream().filter(m -> MaintenanceIntent.hasNodeName(m) && ownedBy(child, m)).findFirst();
     }
 
     public static boolean ownedBy(NodeMaintenance child, NodeMaintenance owner) {
-        return !Intent.hasNodeName(child) && Optional.ofNullable(child.getMetadata().getOwnerReferences()).orElse(List.of()).stream()
+        return !MaintenanceIntent.hasNodeName(child) && Optional.ofNullable(child.getMetadata().getOwnerReferences()).orElse(List.of()).stream()
                 .filter(o -> Boolean.TRUE.equals(o.getController())).map(OwnerReference::getUid).anyMatch(owner.getMetadata().getUid()::equals);
     }
 
     /** Returns whether the owner has created it, and it has no owner reference any more. */
     static boolean orphanOf(NodeMaintenance child, NodeMaintenance owner) {
-        return !Intent.hasNodeName(child) && annotation(child, OWNER).equals(owner.getMetadata().getUid())
+        return !MaintenanceIntent.hasNodeName(child) && annotation(child, OWNER).equals(owner.getMetadata().getUid())
                 && Optional.ofNullable(child.getMetadata().getOwnerReferences()).orElse(List.of()).isEmpty();
     }
 
@@ -89,11 +89,11 @@ public final class Children {
      * restored from a backup is known by its name. It keeps these pods, so that they do not return while it creates their new resources.
      */
     public static boolean lacksOwner(NodeMaintenance child, List<NodeMaintenance> all) {
-        boolean forWorker = !annotation(child, OWNER).isEmpty() || Automatic.is(child) && !Automatic.ofSinglePod(child);
-        if (!forWorker || Intent.hasNodeName(child) || child.isMarkedForDeletion() || owner(child, all).isPresent()) {
+        boolean forWorker = !annotation(child, OWNER).isEmpty() || AutomaticMaintenance.is(child) && !AutomaticMaintenance.ofSinglePod(child);
+        if (!forWorker || MaintenanceIntent.hasNodeName(child) || child.isMarkedForDeletion() || owner(child, all).isPresent()) {
             return false;
         }
-        return Automatic.is(child) || all.stream().noneMatch(m -> Intent.hasNodeName(m) && Intent.wants(m)
+        return AutomaticMaintenance.is(child) || all.stream().noneMatch(m -> MaintenanceIntent.hasNodeName(m) && MaintenanceIntent.wants(m)
                 && child.getMetadata().getName().startsWith(m.getMetadata().getName() + "-" + child.getSpec().getPodName()));
     }
 
@@ -109,13 +109,13 @@ public final class Children {
     }
 
     /** What goes together with its pod? One that was made for a Kubernetes Node has a controller, and it is the only kind that has. */
-    public static Scope scope(NodeMaintenance m) {
+    public static MaintenanceScope scope(NodeMaintenance m) {
         boolean part = Optional.ofNullable(m.getMetadata().getOwnerReferences()).orElse(List.of()).stream()
                 .anyMatch(o -> Boolean.TRUE.equals(o.getController()) && m.getKind().equals(o.getKind()));
         if (!part) {
-            return Automatic.ofSinglePod(m) ? Scope.MOVE : Scope.MACHINE;
+            return AutomaticMaintenance.ofSinglePod(m) ? MaintenanceScope.MOVE : MaintenanceScope.MACHINE;
         }
-        return annotation(m, MOVES).isEmpty() ? Scope.PART : Scope.MOVE;
+        return annotation(m, MOVES).isEmpty() ? MaintenanceScope.PART : MaintenanceScope.MOVE;
     }
 
     /**
@@ -127,7 +127,7 @@ public final class Children {
         int turn = of(owner, all).stream().mapToInt(Children::turn).filter(t -> t < Integer.MAX_VALUE).max().orElse(0) + 1;
         child.setMetadata(new ObjectMetaBuilder().withNamespace(owner.getMetadata().getNamespace()).withName(name(owner, pod, all))
                 .withAnnotations(Map.of(TURN, String.valueOf(turn), HANDED_ON, digest(owner, owner.getSpec().isDryRun())))
-                .addToAnnotations(moves ? Map.of(MOVES, "true") : Map.of()).withLabels(Automatic.labels(owner))
+                .addToAnnotations(moves ? Map.of(MOVES, "true") : Map.of()).withLabels(AutomaticMaintenance.labels(owner))
                 .addToAnnotations(OWNER, owner.getMetadata().getUid()).withOwnerReferences(referenceTo(owner))
                 .withFinalizers(FINALIZER).build());
         child.setSpec(spec(owner.getSpec(), pod));
@@ -138,7 +138,7 @@ public final class Children {
     public static boolean knows(NodeMaintenance child, NodeMaintenance owner) {
         boolean dryRun = owner.getSpec().isDryRun();
         String known = annotation(child, HANDED_ON);
-        return known.equals(digest(owner, dryRun)) || !Intent.wants(owner) && known.equals(digest(owner, !dryRun));
+        return known.equals(digest(owner, dryRun)) || !MaintenanceIntent.wants(owner) && known.equals(digest(owner, !dryRun));
     }
 
     /**
@@ -148,7 +148,7 @@ public final class Children {
     public static NodeMaintenance told(NodeMaintenance child, NodeMaintenance owner) {
         NodeMaintenance fresh = Serialization.clone(child);
         NodeMaintenanceSpec spec = spec(owner.getSpec(), child.getSpec().getPodName());
-        spec.setDryRun(Intent.wants(owner) ? owner.getSpec().isDryRun() : child.getSpec().isDryRun() || Intent.dryRun(owner));
+        spec.setDryRun(MaintenanceIntent.wants(owner) ? owner.getSpec().isDryRun() : child.getSpec().isDryRun() || MaintenanceIntent.dryRun(owner));
         if (!spec.isSkipShardsRestore()) {
             spec.setSnapshotName(child.getSpec().getSnapshotName());
         }
@@ -185,6 +185,6 @@ public final class Children {
     }
 
     private static String annotation(NodeMaintenance m, String name) {
-        return Intent.annotation(m, name).orElse("");
+        return MaintenanceIntent.annotation(m, name).orElse("");
     }
 }

@@ -35,18 +35,18 @@ public record DeletionRequest(String podUid, Instant at, Instant started) {
 
     /** Reads the request from the annotations. An unreadable time counts as long ago, so that the maintenance ends. */
     static DeletionRequest read(NodeMaintenance m) {
-        return new DeletionRequest(Automatic.podUid(m).orElse(""), time(m, AT), time(m, STARTED));
+        return new DeletionRequest(AutomaticMaintenance.podUid(m).orElse(""), time(m, AT), time(m, STARTED));
     }
 
     private static Instant time(NodeMaintenance m, String annotation) {
-        return Intent.annotation(m, annotation)
+        return MaintenanceIntent.annotation(m, annotation)
                 .filter(TimeText::isTime)
                 .map(Instant::parse)
                 .orElse(Instant.EPOCH);
     }
 
     public Map<String, String> annotations() {
-        return Map.of(Automatic.POD_UID, podUid, AT, at.toString(), STARTED, started.toString());
+        return Map.of(AutomaticMaintenance.POD_UID, podUid, AT, at.toString(), STARTED, started.toString());
     }
 
     /** Returns whether this is the pod of the request, and its server has not restarted since the request. */

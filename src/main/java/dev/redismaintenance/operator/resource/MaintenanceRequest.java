@@ -3,19 +3,19 @@ package dev.redismaintenance.operator.resource;
 import dev.redismaintenance.api.Mode;
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.api.NodeMaintenanceSpec;
-import dev.redismaintenance.cluster.node.ServerRun;
-import dev.redismaintenance.cluster.pod.LeaveRequest;
+import dev.redismaintenance.cluster.node.ObservedServerProcess;
 import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.pod.StopRequest;
 import dev.redismaintenance.cluster.text.TimeText;
 import dev.redismaintenance.gate.Overrides;
 import dev.redismaintenance.operator.resource.ProgressRecord.Fact;
 import dev.redismaintenance.operator.resource.ProgressRecord.Text;
 import dev.redismaintenance.plan.DrainTarget;
 import dev.redismaintenance.plan.EvictionRecord;
+import dev.redismaintenance.plan.MaintenanceScope;
+import dev.redismaintenance.plan.MaintenanceStage;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Request;
-import dev.redismaintenance.plan.Scope;
-import dev.redismaintenance.plan.Stage;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import java.time.Instant;
@@ -66,8 +66,8 @@ public record MaintenanceRequest(
      */
     public record Origin(
             boolean automatic,
-            Optional<LeaveRequest.Kind> requestedBy,
-            Scope scope,
+            Optional<StopRequest.Kind> requestedBy,
+            MaintenanceScope scope,
             int turn,
             boolean deadline,
             Optional<String> podUid,
@@ -81,7 +81,7 @@ public record MaintenanceRequest(
      * @param declined whether a person has deleted the automatic maintenance
      * @param goingHome the UIDs of the pods that the worker's maintenance wants to evict, so that they move back to the
      *     worker
-     * @param evictions the text of the {@link EvictionNotes} of a worker's maintenance
+     * @param evictions the text of the {@link EvictionsAnnotation} of a worker's maintenance
      * @param byEarlierVersion whether an earlier version, which forbade the promotion of nodes, may have worked on the
      *     request
      */
@@ -89,18 +89,18 @@ public record MaintenanceRequest(
             Optional<Long> generation,
             Optional<Instant> deleted,
             boolean declined,
-            Stage stage,
+            MaintenanceStage stage,
             ProgressRecord progress,
             Set<String> goingHome,
             String evictions,
-            Optional<ServerRun> run,
+            Optional<ObservedServerProcess> run,
             boolean byEarlierVersion) {
 
         private static final State UNSAVED = new State(
                 Optional.empty(),
                 Optional.empty(),
                 false,
-                Stage.ENTERING,
+                MaintenanceStage.ENTERING,
                 ProgressRecord.NONE,
                 Set.of(),
                 "",
@@ -110,11 +110,12 @@ public record MaintenanceRequest(
 
     /** Reads all NodeMaintenances of a namespace. */
     public static List<MaintenanceRequest> of(List<NodeMaintenance> all) {
-        List<NodeMaintenance> workers = all.stream().filter(Intent::hasNodeName).toList();
+        List<NodeMaintenance> workers =
+                all.stream().filter(MaintenanceIntent::hasNodeName).toList();
         Map<String, MaintenanceRequest> owners = new HashMap<>();
         workers.forEach(worker -> owners.put(worker.getMetadata().getUid(), read(worker, Optional.empty())));
         return all.stream()
-                .map(m -> Intent.hasNodeName(m)
+                .map(m -> MaintenanceIntent.hasNodeName(m)
                         ? owners.get(m.getMetadata().getUid())
                         : read(
                                 m,
@@ -142,48 +143,48 @@ public record MaintenanceRequest(
                 Objects.requireNonNullElse(meta.getCreationTimestamp(), ""),
                 m.getSpec(),
                 new Origin(
-                        Automatic.is(m),
-                        Automatic.requestedBy(m),
+                        AutomaticMaintenance.is(m),
+                        AutomaticMaintenance.requestedBy(m),
                         Children.scope(m),
                         Children.turn(m),
-                        Automatic.hasDeadline(m),
-                        Automatic.podUid(m),
-                        Automatic.requestedBy(m)
-                                .filter(LeaveRequest.Kind::isDeletion)
+                        AutomaticMaintenance.hasDeadline(m),
+                        AutomaticMaintenance.podUid(m),
+                        AutomaticMaintenance.requestedBy(m)
+                                .filter(StopRequest.Kind::isDeletion)
                                 .map(kind -> DeletionRequest.read(m)),
                         OverrideRequest.of(m)),
                 owner,
                 new State(
                         Optional.ofNullable(meta.getGeneration()),
                         Optional.ofNullable(meta.getDeletionTimestamp()).map(Instant::parse),
-                        Automatic.declined(m),
+                        AutomaticMaintenance.declined(m),
                         ProgressReader.of(m),
                         ProgressReader.record(m),
-                        GoingHomeNotes.of(m),
-                        EvictionNotes.text(m),
-                        RunNotes.of(m),
-                        EarlierStatus.mayHaveForbiddenPromotion(m)));
+                        MoveBackAnnotation.of(m),
+                        EvictionsAnnotation.text(m),
+                        ServerRunAnnotation.of(m),
+                        LegacyStatusReader.mayHaveForbiddenPromotion(m)));
     }
 
     /** Returns the request that a drain of the worker would make. */
     public static MaintenanceRequest drainOf(String namespace, String worker, boolean webhook, Instant now) {
         NodeMaintenanceSpec spec = new NodeMaintenanceSpec();
         spec.setNodeName(worker);
-        Optional<LeaveRequest.Kind> kind = Optional.of(LeaveRequest.Kind.Drain).filter(drain -> webhook);
-        Origin origin =
-                new Origin(true, kind, Scope.MACHINE, 0, false, Optional.empty(), Optional.empty(), Overrides.NONE);
+        Optional<StopRequest.Kind> kind = Optional.of(StopRequest.Kind.Drain).filter(drain -> webhook);
+        Origin origin = new Origin(
+                true, kind, MaintenanceScope.MACHINE, 0, false, Optional.empty(), Optional.empty(), Overrides.NONE);
         return new MaintenanceRequest(
                 namespace, worker, worker, TimeText.of(now), spec, origin, Optional.empty(), State.UNSAVED);
     }
 
     /** Returns the request that a deletion, a resize or a scale-down of the pod would make. */
-    public static MaintenanceRequest deletionOf(String namespace, PodFacts pod, LeaveRequest.Kind kind, Instant now) {
+    public static MaintenanceRequest deletionOf(String namespace, PodFacts pod, StopRequest.Kind kind, Instant now) {
         NodeMaintenanceSpec spec = new NodeMaintenanceSpec();
         spec.setPodName(pod.name());
         Origin origin = new Origin(
                 true,
                 Optional.of(kind),
-                Scope.MOVE,
+                MaintenanceScope.MOVE,
                 0,
                 false,
                 Optional.of(pod.uid()),
@@ -200,7 +201,7 @@ public record MaintenanceRequest(
         Origin last = new Origin(
                 automatic(),
                 requestedBy(),
-                Scope.PART,
+                MaintenanceScope.PART,
                 Integer.MAX_VALUE,
                 false,
                 Optional.empty(),
@@ -254,7 +255,7 @@ public record MaintenanceRequest(
                 state.generation(),
                 Optional.empty(),
                 false,
-                Stage.RETURNING,
+                MaintenanceStage.RETURNING,
                 progress(),
                 Set.of(),
                 "",
@@ -265,7 +266,7 @@ public record MaintenanceRequest(
 
     /** Returns the evictions that the request of a worker has asked for. */
     public List<EvictionRecord> evictions(Instant now) {
-        return EvictionNotes.read(state.evictions(), now);
+        return EvictionsAnnotation.read(state.evictions(), now);
     }
 
     /** Returns whether a NodeMaintenance exists for this request. */
@@ -275,7 +276,7 @@ public record MaintenanceRequest(
 
     /** Returns whether the current spec is fulfilled, which means that the pod or worker is released or restored. */
     public boolean isReady() {
-        return (stage() == Stage.RELEASED || stage() == Stage.ENDED) && !isDeleted();
+        return (stage() == MaintenanceStage.RELEASED || stage() == MaintenanceStage.ENDED) && !isDeleted();
     }
 
     /** Returns whether the present spec is stalled for this reason. */
@@ -324,7 +325,7 @@ public record MaintenanceRequest(
         return origin.automatic();
     }
 
-    public Optional<LeaveRequest.Kind> requestedBy() {
+    public Optional<StopRequest.Kind> requestedBy() {
         return origin.requestedBy();
     }
 
@@ -332,14 +333,14 @@ public record MaintenanceRequest(
         return origin.deletion().filter(request -> !isOfWorker());
     }
 
-    public Scope scope() {
+    public MaintenanceScope scope() {
         return origin.scope();
     }
 
     /** Returns whether the request is for a single pod that is to stop while its worker stays in service. */
     public boolean isOfSinglePod() {
         return !isOfWorker()
-                && requestedBy().filter(kind -> kind != LeaveRequest.Kind.Drain).isPresent();
+                && requestedBy().filter(kind -> kind != StopRequest.Kind.Drain).isPresent();
     }
 
     /** Returns whether a drain has started the request, whether or not the webhook is in use. */
@@ -374,10 +375,10 @@ public record MaintenanceRequest(
     }
 
     public boolean isUpdate() {
-        return requestedBy().equals(Optional.of(LeaveRequest.Kind.Update));
+        return requestedBy().equals(Optional.of(StopRequest.Kind.Update));
     }
 
-    public Stage stage() {
+    public MaintenanceStage stage() {
         return state.stage();
     }
 
@@ -391,7 +392,7 @@ public record MaintenanceRequest(
 
     /** Returns whether the present spec was refused for good. Nothing is done until someone changes it. */
     public boolean givenUp() {
-        return spec.isGiveUpWhenRefused() && stage() == Stage.GIVEN_UP;
+        return spec.isGiveUpWhenRefused() && stage() == MaintenanceStage.GIVEN_UP;
     }
 
     /** Returns whether an operator has worked on the resource. */
@@ -405,7 +406,7 @@ public record MaintenanceRequest(
 
     /** Returns whether the present spec has the result of a dry run, or a refusal that depends on the counted contents of slots. */
     public boolean restsOnCount() {
-        return stage() == Stage.PLANNED
+        return stage() == MaintenanceStage.PLANNED
                 || (stage().stalled()
                         && progress()
                                 .stalledBy()
@@ -431,7 +432,7 @@ public record MaintenanceRequest(
      * somebody may have read that status and may be shutting the worker down.
      */
     public boolean releases() {
-        return wants() && progress().stage() == Stage.RELEASED;
+        return wants() && progress().stage() == MaintenanceStage.RELEASED;
     }
 
     /** Returns whether an operator has worked on the present spec. */
@@ -469,7 +470,7 @@ public record MaintenanceRequest(
      * Returns the server runs that any request for this pod has recorded. All requests count, because one request may
      * be idle while another request joins the restarted server to the cluster.
      */
-    public Set<ServerRun> runsOfPod(List<MaintenanceRequest> all) {
+    public Set<ObservedServerProcess> runsOfPod(List<MaintenanceRequest> all) {
         return all.stream()
                 .filter(other -> pod().equals(other.pod()))
                 .flatMap(other -> other.state().run().stream())

@@ -2,7 +2,7 @@ package dev.redismaintenance.operator.resource;
 
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.operator.resource.ProgressRecord.Fact;
-import dev.redismaintenance.plan.Stage;
+import dev.redismaintenance.plan.MaintenanceStage;
 import java.util.Optional;
 
 /** Reads the {@link ProgressRecord} of a NodeMaintenance, and relates it to the present spec. */
@@ -15,13 +15,13 @@ public final class ProgressReader {
      * since the record was written.
      */
     public static Optional<ProgressRecord> stored(NodeMaintenance m) {
-        return ProgressText.read(m)
-                .filter(stored -> !EarlierStatus.supersedes(m, stored))
-                .map(ProgressText.Stored::progress);
+        return ProgressAnnotation.read(m)
+                .filter(stored -> !LegacyStatusReader.supersedes(m, stored))
+                .map(ProgressAnnotation.Stored::progress);
     }
 
     public static ProgressRecord record(NodeMaintenance m) {
-        return stored(m).or(() -> EarlierStatus.progress(m)).orElse(ProgressRecord.NONE);
+        return stored(m).or(() -> LegacyStatusReader.progress(m)).orElse(ProgressRecord.NONE);
     }
 
     public static boolean is(NodeMaintenance m, Fact fact) {
@@ -32,12 +32,14 @@ public final class ProgressReader {
      * Returns the recorded stage if it applies to the current spec. Otherwise returns the stage with which that spec
      * starts, which is {@code ENTERING} or {@code RETURNING}.
      */
-    public static Stage of(NodeMaintenance m) {
+    public static MaintenanceStage of(NodeMaintenance m) {
         ProgressRecord progress = record(m);
-        Stage unknown = Intent.wants(m) ? Stage.ENTERING : Stage.RETURNING;
-        boolean planned = progress.stage() == Stage.PLANNING || progress.stage() == Stage.PLANNED;
+        MaintenanceStage unknown = MaintenanceIntent.wants(m) ? MaintenanceStage.ENTERING : MaintenanceStage.RETURNING;
+        boolean planned = progress.stage() == MaintenanceStage.PLANNING || progress.stage() == MaintenanceStage.PLANNED;
         boolean answered =
                 Long.valueOf(progress.generation()).equals(m.getMetadata().getGeneration());
-        return answered && (planned || progress.stage().returns() != Intent.wants(m)) ? progress.stage() : unknown;
+        return answered && (planned || progress.stage().returns() != MaintenanceIntent.wants(m))
+                ? progress.stage()
+                : unknown;
     }
 }

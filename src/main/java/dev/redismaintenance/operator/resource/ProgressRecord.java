@@ -1,8 +1,8 @@
 package dev.redismaintenance.operator.resource;
 
 import dev.redismaintenance.cluster.text.TimeText;
+import dev.redismaintenance.plan.MaintenanceStage;
 import dev.redismaintenance.plan.Reason;
-import dev.redismaintenance.plan.Stage;
 import java.time.Instant;
 import java.util.EnumMap;
 import java.util.List;
@@ -21,10 +21,10 @@ import java.util.stream.Collectors;
  * @param texts the facts that have a value, such as a name or a time
  */
 public record ProgressRecord(
-        long generation, Stage stage, Optional<Reason> stalledBy, Set<Fact> facts, Map<Text, String> texts) {
+        long generation, MaintenanceStage stage, Optional<Reason> stalledBy, Set<Fact> facts, Map<Text, String> texts) {
 
     public static final ProgressRecord NONE =
-            new ProgressRecord(-1, Stage.PENDING, Optional.empty(), Set.of(), Map.of());
+            new ProgressRecord(-1, MaintenanceStage.PENDING, Optional.empty(), Set.of(), Map.of());
 
     /** The yes-or-no facts about the pod or the worker of a request. */
     public enum Fact {

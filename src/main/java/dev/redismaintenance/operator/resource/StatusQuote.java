@@ -24,7 +24,7 @@ public final class StatusQuote {
 
     /** Returns a copy whose metadata may be modified. The copy shares the spec and the status with the original. */
     static NodeMaintenance copy(NodeMaintenance m) {
-        NodeMaintenance copy = Reported.with(m, m.getStatus());
+        NodeMaintenance copy = ReportedStatus.with(m, m.getStatus());
         copy.setMetadata(new ObjectMetaBuilder(m.getMetadata()).build());
         return copy;
     }

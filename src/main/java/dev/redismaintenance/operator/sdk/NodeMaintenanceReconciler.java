@@ -3,7 +3,7 @@ package dev.redismaintenance.operator.sdk;
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.client.Fabric8Kubernetes;
-import dev.redismaintenance.operator.idle.ReadyMonitor;
+import dev.redismaintenance.operator.idle.ReadyConditionMonitor;
 import dev.redismaintenance.operator.loop.MaintenanceLoop;
 import dev.redismaintenance.operator.resource.Children;
 import dev.redismaintenance.threads.SharedTimer;
@@ -25,7 +25,7 @@ import java.util.List;
 
 /**
  * The door through which Kubernetes calls the operator. The SDK sets the finalizer, and each change of a resource puts its cluster or its
- * worker into the queue of {@link PassRunner}.
+ * worker into the queue of {@link PassQueueRunner}.
  */
 @ControllerConfiguration(name = NodeMaintenanceReconciler.NAME, finalizerName = NodeMaintenanceReconciler.FINALIZER,
         fieldManager = Fabric8Kubernetes.FIELD_MANAGER, informer = @Informer(informerListLimit = 100),
@@ -37,11 +37,11 @@ public final class NodeMaintenanceReconciler implements Reconciler<NodeMaintenan
     private static final Duration SWEEP = Duration.ofMinutes(10);
 
     private final MaintenanceLoop loop;
-    private final PassRunner passes;
-    private final InformerSource informers;
+    private final PassQueueRunner passes;
+    private final InformerLifecycleEventSource informers;
     private final SharedTimer timer;
 
-    public NodeMaintenanceReconciler(MaintenanceLoop loop, PassRunner passes, InformerSource informers, SharedTimer timer) {
+    public NodeMaintenanceReconciler(MaintenanceLoop loop, PassQueueRunner passes, InformerLifecycleEventSource informers, SharedTimer timer) {
         this.loop = loop;
         this.passes = passes;
         this.informers = informers;
@@ -56,7 +56,7 @@ public final class NodeMaintenanceReconciler implements Reconciler<NodeMaintenan
     @Override
     public List<EventSource<?, NodeMaintenance>> prepareEventSources(EventSourceContext<NodeMaintenance> context) {
         timer.every(SWEEP, "the check of all readiness gates", informers::checkAllGates);
-        timer.every(ReadyMonitor.INTERVAL, "the check of Ready", passes::checkReady);
+        timer.every(ReadyConditionMonitor.INTERVAL, "the check of Ready", passes::checkReady);
         timer.every(SWEEP, "sweep", () -> context.getPrimaryCache().keys().forEach(informers::trigger));
         return List.of(informers.of(context, passes::stop));
     }

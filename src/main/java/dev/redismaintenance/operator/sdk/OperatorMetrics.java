@@ -8,7 +8,7 @@ import dev.redismaintenance.metrics.Metric;
 import dev.redismaintenance.metrics.Outcome;
 import dev.redismaintenance.metrics.Sample;
 import dev.redismaintenance.metrics.StatusSamples;
-import dev.redismaintenance.operator.drains.DrainLoop;
+import dev.redismaintenance.operator.drains.AutomaticMaintenanceReconciler;
 import dev.redismaintenance.operator.loop.LoopListener;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Step;
@@ -68,7 +68,7 @@ public final class OperatorMetrics implements LoopListener {
     }
 
     /** For how long, by namespace and Kubernetes Node. */
-    public synchronized void drainsWait(Map<DrainLoop.Place, Duration> waiting) {
+    public synchronized void drainsWait(Map<AutomaticMaintenanceReconciler.Place, Duration> waiting) {
         show("", waiting.entrySet().stream().map(e -> new Sample(new Sample.Series(Metric.DRAIN_WAITING, List.of(e.getKey().namespace(),
                 "node/" + e.getKey().machine())), e.getValue().toSeconds())).toList());
     }

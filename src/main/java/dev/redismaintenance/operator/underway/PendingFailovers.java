@@ -4,7 +4,7 @@ import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.gate.Ownership;
 import dev.redismaintenance.plan.ElectionPause;
-import dev.redismaintenance.plan.Remembered.Failover;
+import dev.redismaintenance.plan.RememberedFacts.Failover;
 import dev.redismaintenance.plan.Step;
 import java.time.Instant;
 import java.util.HashMap;

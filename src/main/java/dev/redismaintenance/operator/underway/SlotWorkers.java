@@ -177,7 +177,7 @@ public final class SlotWorkers {
         int threads = Math.min(terms.atOnce(), transfers.size());
         long bytes = transfers.stream().mapToLong(t -> Optional.ofNullable(desk.counted.get(t.from())).map(i -> i.bytes(t.slots())).orElse(0L)).sum();
         Task task = new Task(transfers, bytes, clock.instant(), threads, mayAct);
-        Errand errand = new Errand(desk, task, terms, endpoints, primaries, new ArrivedKeys(transfers));
+        Errand errand = new Errand(desk, task, terms, endpoints, primaries, new MigrationSaveTracker(transfers));
         begin(desk, task, () -> {
             try {
                 for (Transfer t = queue.poll(); t != null && !task.stopped(); t = queue.poll()) {
@@ -208,7 +208,7 @@ public final class SlotWorkers {
 
     /** What the transfers of a move have in common. */
     private record Errand(Desk desk, Task task, Terms terms, Map<NodeId, Endpoint> endpoints, List<NodeId> primaries,
-            ArrivedKeys arrived) {
+            MigrationSaveTracker arrived) {
     }
 
     private void move(Errand errand, Transfer t) throws ServerException {

@@ -2,7 +2,7 @@ package dev.redismaintenance.plan.client;
 
 import dev.redismaintenance.cluster.client.ClientActivity;
 import dev.redismaintenance.cluster.node.OptionalPermission;
-import dev.redismaintenance.cluster.node.Profile;
+import dev.redismaintenance.cluster.node.ServerProfile;
 import dev.redismaintenance.cluster.view.Member;
 import java.util.Optional;
 
@@ -12,7 +12,7 @@ public final class ClientAccess {
 
     /** Returns the node's client counters, or zero counters if the server does not answer. */
     public static ClientActivity activity(Member node) {
-        return node.profile().map(Profile::clients).orElse(ClientActivity.NONE);
+        return node.profile().map(ServerProfile::clients).orElse(ClientActivity.NONE);
     }
 
     /** Returns why the operator cannot list the node's connections, as a clause for a message. */

@@ -9,8 +9,8 @@ import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Decisions;
 import dev.redismaintenance.plan.EvictionRecord;
 import dev.redismaintenance.plan.EvictionRecord.Purpose;
+import dev.redismaintenance.plan.MaintenanceStage;
 import dev.redismaintenance.plan.Reason;
-import dev.redismaintenance.plan.Stage;
 import dev.redismaintenance.plan.Step;
 import java.time.Duration;
 import java.util.Collections;
@@ -123,7 +123,7 @@ public final class EvictionPlanner {
         boolean moved =
                 asked.isPresent() ? !stillExists(p, asked.get()) : p.seat().isPresent() && !isHere(p);
         if (!moved) {
-            return p.stage() == Stage.VACATED
+            return p.stage() == MaintenanceStage.VACATED
                     ? evict(
                             p,
                             Purpose.MOVE,
@@ -284,7 +284,8 @@ public final class EvictionPlanner {
                 .map(pod -> Decisions.act(
                         new Step.EndPod(pod.pod()),
                         Reason.EvictingPods,
-                        "pod " + pod.pod() + " has left worker " + s.kubernetesNode() + ", which is not its original worker"));
+                        "pod " + pod.pod() + " has left worker " + s.kubernetesNode()
+                                + ", which is not its original worker"));
     }
 
     private Optional<Decision> evict(WorkerPod p, Purpose purpose, String why) {

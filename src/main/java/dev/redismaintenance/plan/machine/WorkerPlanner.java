@@ -6,8 +6,8 @@ import dev.redismaintenance.cluster.text.PodText;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Decisions;
 import dev.redismaintenance.plan.EvictionRecord;
+import dev.redismaintenance.plan.MaintenanceStage;
 import dev.redismaintenance.plan.Reason;
-import dev.redismaintenance.plan.Stage;
 import dev.redismaintenance.plan.Step;
 import dev.redismaintenance.plan.rehearsal.Rehearsal;
 import java.util.Comparator;
@@ -114,7 +114,10 @@ public final class WorkerPlanner {
                                 one(p::counting),
                                 one(() -> p.leavingPlanned(restore)),
                                 returnToService)
-                        : List.of(() -> p.tell(Reason.LeavingNodes, WorkerPod::begun), one(p::uncordon), returnToService));
+                        : List.of(
+                                () -> p.tell(Reason.LeavingNodes, WorkerPod::begun),
+                                one(p::uncordon),
+                                returnToService));
     }
 
     /** Returns the plan of a dry run. A pod that has begun reports its remaining steps in its own NodeMaintenance. */
@@ -282,7 +285,8 @@ public final class WorkerPlanner {
         Optional<Decision> stop = stop(cluster.rehearsal());
         // while a replica is copying, a refusal or wait of the next pod is not reported: the rehearsal does not
         // simulate the end of the copy, which may be all that the next pod needs
-        boolean copying = begun.stream().anyMatch(p -> p.stage() == Stage.COPYING && !p.hasLeft(s.kubernetesNode()));
+        boolean copying =
+                begun.stream().anyMatch(p -> p.stage() == MaintenanceStage.COPYING && !p.hasLeft(s.kubernetesNode()));
         if (stop.isPresent() && !copying) {
             return stop.stream();
         }
@@ -307,7 +311,7 @@ public final class WorkerPlanner {
     private Optional<Decision> underWay(WorkerPod p, boolean dryRun) {
         // a pod whose return to service is postponed waits for the pods that still have to be evicted, so these pods
         // must not wait for it
-        boolean rests = !p.ending() || p.stage() == Stage.POSTPONED;
+        boolean rests = !p.ending() || p.stage() == MaintenanceStage.POSTPONED;
         if (!p.begun() || p.stage().servesNothing() || (p.hasLeft(s.kubernetesNode()) && rests)) {
             return Optional.empty();
         }
@@ -318,7 +322,7 @@ public final class WorkerPlanner {
                             "the NodeMaintenance of pod " + p.pod()
                                     + " was switched off by hand. Set its mode to On, or delete it: the operator creates it again"));
         }
-        if (p.stage() == Stage.PLANNED) {
+        if (p.stage() == MaintenanceStage.PLANNED) {
             return dryRun
                     ? Optional.empty()
                     : Optional.of(Decisions.refuse(
@@ -330,7 +334,7 @@ public final class WorkerPlanner {
         if (p.stage().stalled()) {
             return Optional.of(Decisions.refuse(p.reason().orElse(Reason.GateRefused), told));
         }
-        boolean queued = p.stage() == Stage.QUEUED && s.automatic();
+        boolean queued = p.stage() == MaintenanceStage.QUEUED && s.automatic();
         return Optional.of(Decisions.wait(queued ? Reason.WaitingForTurn : Reason.EnteringNodes, told));
     }
 
@@ -361,7 +365,9 @@ public final class WorkerPlanner {
         String told = PodText.about(stop.get().pod(), end.message());
         if (end instanceof Decision.Refuse) {
             return Optional.of(new Decision.Refuse(
-                    end.reason(), told + (s.begun() || s.ours() || s.automatic() ? "" : "; nothing was changed"), end.gates()));
+                    end.reason(),
+                    told + (s.begun() || s.ours() || s.automatic() ? "" : "; nothing was changed"),
+                    end.gates()));
         }
         boolean atOnce = rehearsal.steps().isEmpty() && cluster.parts().size() == 1;
         return counting(stop.get())
@@ -390,11 +396,11 @@ public final class WorkerPlanner {
     /** Returns the result of a dry run, or empty if no step is left to plan. */
     private Optional<Decision> planned() {
         long steps = count(foreseen(s, true));
-        List<String> halfway = names(Stage.PLANNED);
+        List<String> halfway = names(MaintenanceStage.PLANNED);
         if (steps == 0 && halfway.isEmpty()) {
             return Optional.empty();
         }
-        List<String> ahead = names(Stage.PENDING);
+        List<String> ahead = names(MaintenanceStage.PENDING);
         String summary = "dry run: nothing was changed";
         if (steps > 0) {
             summary += inPlan(steps) + (s.ahead().isEmpty() ? "" : " for " + counted(ahead));
@@ -483,7 +489,7 @@ public final class WorkerPlanner {
      */
     private Optional<Decision> awaitRelease() {
         return s.parts().stream()
-                .filter(p -> p.stage() == Stage.VACATED && !p.hasLeft(s.kubernetesNode()))
+                .filter(p -> p.stage() == MaintenanceStage.VACATED && !p.hasLeft(s.kubernetesNode()))
                 .filter(p -> !new EvictionPlanner(s).isEmptying(p))
                 .findFirst()
                 .map(p -> s.standsStill()
@@ -497,7 +503,7 @@ public final class WorkerPlanner {
      */
     private Optional<Decision> refuseForVolumes() {
         return s.parts().stream()
-                .filter(p -> p.stage() == Stage.STALLED
+                .filter(p -> p.stage() == MaintenanceStage.STALLED
                         && p.seat().flatMap(PodLocation::machine).isEmpty())
                 .findFirst()
                 .map(p -> Decisions.refuse(p.reason().orElse(Reason.NoLongerSafe), withPodPosition(p, p.message())));
@@ -516,11 +522,7 @@ public final class WorkerPlanner {
                 ? "no " + kindOfPods() + "cluster node of this namespace runs on worker " + s.kubernetesNode()
                 : "worker " + s.kubernetesNode() + " may be serviced: " + whereabouts();
         return new Decision.Done(
-                Reason.InMaintenance,
-                nodes + "; " + open + unowned() + ignored()
-                        
-                        + stalledElsewhere(),
-                List.of());
+                Reason.InMaintenance, nodes + "; " + open + unowned() + ignored() + stalledElsewhere(), List.of());
     }
 
     /** An automatic maintenance looks only at the pods that have opted in, so its message speaks only for those pods. */
@@ -544,9 +546,10 @@ public final class WorkerPlanner {
      */
     private String stalledElsewhere() {
         return s.parts().stream()
-                .filter(p -> p.stage() == Stage.STALLED)
+                .filter(p -> p.stage() == MaintenanceStage.STALLED)
                 .findFirst()
-                .map(p -> ". The maintenance of pod " + p.pod() + " is stalled, although the pod has left: " + PodText.continuing(p.pod(), p.message()))
+                .map(p -> ". The maintenance of pod " + p.pod() + " is stalled, although the pod has left: "
+                        + PodText.continuing(p.pod(), p.message()))
                 .orElse("");
     }
 
@@ -601,7 +604,7 @@ public final class WorkerPlanner {
                         List.of());
     }
 
-    private List<String> names(Stage stage) {
+    private List<String> names(MaintenanceStage stage) {
         return s.parts().stream()
                 .filter(p -> p.stage() == stage)
                 .map(WorkerPod::pod)

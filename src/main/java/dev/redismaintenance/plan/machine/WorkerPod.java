@@ -1,7 +1,7 @@
 package dev.redismaintenance.plan.machine;
 
 import dev.redismaintenance.plan.Reason;
-import dev.redismaintenance.plan.Stage;
+import dev.redismaintenance.plan.MaintenanceStage;
 import java.util.Optional;
 
 /**
@@ -19,7 +19,7 @@ import java.util.Optional;
  */
 public record WorkerPod(
         String pod,
-        Stage stage,
+        MaintenanceStage stage,
         boolean ending,
         boolean told,
         Optional<Reason> reason,
@@ -27,7 +27,7 @@ public record WorkerPod(
         boolean moves, boolean away, boolean visits, Optional<PodLocation> seat) {
 
     public static WorkerPod ahead(String pod) {
-        return new WorkerPod(pod, Stage.PENDING, false, true, Optional.empty(), "", false, false, false, Optional.empty());
+        return new WorkerPod(pod, MaintenanceStage.PENDING, false, true, Optional.empty(), "", false, false, false, Optional.empty());
     }
 
     /** Returns whether the pod has left the worker. Whatever is done to it then keeps nobody from servicing that worker. */
@@ -42,7 +42,7 @@ public record WorkerPod(
     }
 
     public boolean begun() {
-        return stage != Stage.PENDING;
+        return stage != MaintenanceStage.PENDING;
     }
 
     /** Returns whether a person has set its NodeMaintenance to Off. */
@@ -52,6 +52,6 @@ public record WorkerPod(
 
     /** Returns whether further pods of its cluster wait for it. One that waits for a copy has chosen its spare, and lets them go. */
     public boolean holdsUpCluster(String worker) {
-        return begun() && (moves || (!hasLeft(worker) && !stage.servesNothing() && stage != Stage.COPYING));
+        return begun() && (moves || (!hasLeft(worker) && !stage.servesNothing() && stage != MaintenanceStage.COPYING));
     }
 }

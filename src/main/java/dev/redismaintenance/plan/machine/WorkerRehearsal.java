@@ -9,10 +9,10 @@ import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.gate.Peer;
 import dev.redismaintenance.plan.ArrivingPods;
 import dev.redismaintenance.plan.Decision;
+import dev.redismaintenance.plan.MaintenanceScope;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Recorded;
 import dev.redismaintenance.plan.Request;
-import dev.redismaintenance.plan.Scope;
 import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.Step;
 import dev.redismaintenance.plan.rehearsal.Rehearsal;
@@ -210,7 +210,7 @@ public record WorkerRehearsal(List<One> parts, boolean moveTogether) {
                 .toList()) {
             Situation situation = elsewhere(c.situation(), moved);
             One one = new One(
-                    c.request().podName(), Rehearsal.of(situation, c.request().in(Scope.MOVE), true), true);
+                    c.request().podName(), Rehearsal.of(situation, c.request().in(MaintenanceScope.MOVE), true), true);
             moved.add(one);
             rest.remove(c);
             if (!one.arrives()) {

@@ -1,8 +1,8 @@
 package dev.redismaintenance.plan.pod;
 
 import dev.redismaintenance.cluster.NodeId;
-import dev.redismaintenance.cluster.pod.LeaveRequest;
 import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.pod.StopRequest;
 import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.plan.AutomaticRequest;
@@ -87,7 +87,7 @@ public final class DeletionPlanner {
     private static boolean awaitsUpdate(PodFacts pod) {
         return pod.leave()
                 .request()
-                .filter(request -> request.kind() == LeaveRequest.Kind.Update)
+                .filter(request -> request.kind() == StopRequest.Kind.Update)
                 .isPresent();
     }
 

@@ -6,10 +6,10 @@ import dev.redismaintenance.cluster.text.MessageText;
 import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.Loan;
 import dev.redismaintenance.cluster.view.Member;
-import dev.redismaintenance.gate.Backlog;
 import dev.redismaintenance.gate.GateName;
-import dev.redismaintenance.gate.Moment;
+import dev.redismaintenance.gate.GatePhase;
 import dev.redismaintenance.gate.Peer;
+import dev.redismaintenance.gate.ReplicationBacklogCheck;
 import dev.redismaintenance.gate.Room;
 import dev.redismaintenance.gate.Verdict;
 import dev.redismaintenance.plan.ArrivingPods;
@@ -37,7 +37,7 @@ import java.util.TreeSet;
  * <ol>
  * <li>The best replica takes over. The planner waits for a briefly unavailable replica, because any other way copies
  *     the whole shard. It also waits for a replica that another maintenance keeps unavailable, or that a person can
- *     repair ({@link ReplicaHold}).</li>
+ *     repair ({@link ReplicaReturnWait}).</li>
  * <li>A spare becomes a replica first ({@link StandIn}), if the shard has no replica or would have too few after the
  *     failover. A rolling update borrows no spare, because an empty node may be part of a scale-up, and a job may be
  *     about to add that node to the cluster.</li>
@@ -46,7 +46,7 @@ import java.util.TreeSet;
  * </ol>
  *
  * <p>A node that was promoted during its maintenance waits for the failed primary before it takes the second or third
- * way ({@link Promotion}).
+ * way ({@link UnplannedPromotion}).
  *
  * <p>Unless the request names the way, the planner avoids any way after which the node could not be restored to its
  * present state. A node with a full disk can only fail over. Any other change of the cluster makes that node write
@@ -106,7 +106,7 @@ final class DemotionPlanner {
                         : new Decision.Refuse(Reason.NoEligibleReplica, noCandidateMessage(), verdicts);
                 // a replica outside the cluster needs a person, so a wait for another maintenance must not hide that
                 // refusal
-                yield Decisions.blocked(Moment.NO_ELIGIBLE_REPLICA, verdicts, Reason.GateRefused)
+                yield Decisions.blocked(GatePhase.NO_ELIGIBLE_REPLICA, verdicts, Reason.GateRefused)
                         .filter(gate ->
                                 gate.reason() != Reason.WaitingForTurn || own.reason() != Reason.ReplicaNotJoined)
                         .or(() -> Optional.of(own));
@@ -142,7 +142,7 @@ final class DemotionPlanner {
         boolean couldHandOver =
                 request.demoteNode().orElse(true) && s.transfers().isEmpty();
         return couldHandOver && way != Way.HANDOVER && way != Way.AWAIT_REPLICA
-                ? Promotion.await(s, request)
+                ? UnplannedPromotion.await(s, request)
                 : Optional.empty();
     }
 
@@ -198,7 +198,7 @@ final class DemotionPlanner {
             return Way.AWAIT_REPLICA;
         }
         boolean canReturn = request.demoteNode().isEmpty()
-                && ReplicaHold.ofAbsent(s, target).isPresent();
+                && ReplicaReturnWait.ofAbsent(s, target).isPresent();
         boolean borrows = s.automatic().isEmpty() || !(s.forUpdate() || canReturn);
         if (standIn.loading().isPresent()
                 || (borrows ? standIn.candidate() : standIn.lent())
@@ -256,7 +256,7 @@ final class DemotionPlanner {
 
     private Optional<Decision> admitHandover(ClusterView before, Member replacement, Set<NodeId> touched) {
         return Decisions.blocked(
-                Moment.STEP,
+                GatePhase.STEP,
                 Decisions.ask(
                         s,
                         before.afterHandover(target.id(), replacement.id()),
@@ -273,7 +273,8 @@ final class DemotionPlanner {
                         : Optional.empty();
         return why.<Decision>map(w -> new Decision.Refuse(
                         slots.reason(),
-                        MessageText.cause(w) + ", and the slots cannot move either: " + slots.message() + standIn.passedOver(),
+                        MessageText.cause(w) + ", and the slots cannot move either: " + slots.message()
+                                + standIn.passedOver(),
                         slots.gates()))
                 .orElse(slots);
     }
@@ -300,7 +301,9 @@ final class DemotionPlanner {
 
     /** Returns the refusal if the replica that would take over cannot replicate until a person repairs its link. */
     private Optional<Decision> brokenLink() {
-        return replacement().or(candidates::returning).flatMap(replica -> ReplicaHold.ofBrokenLink(s, target, replica));
+        return replacement()
+                .or(candidates::returning)
+                .flatMap(replica -> ReplicaReturnWait.ofBrokenLink(s, target, replica));
     }
 
     /**
@@ -310,11 +313,12 @@ final class DemotionPlanner {
      */
     private Decision await() {
         Decision hold = hold();
-        boolean replicaIsReturning = s.automatic().filter(AutomaticRequest::stalled).isPresent()
-                && s.peers().stream()
-                        .filter(peer -> peer.is(Peer.Is.HOMEWARD) && !peer.is(Peer.Is.AWAY))
-                        .flatMap(peer -> peer.node().flatMap(s.view()::member).stream())
-                        .anyMatch(node -> node.replicaOf(target.id()));
+        boolean replicaIsReturning =
+                s.automatic().filter(AutomaticRequest::stalled).isPresent()
+                        && s.peers().stream()
+                                .filter(peer -> peer.is(Peer.Is.HOMEWARD) && !peer.is(Peer.Is.AWAY))
+                                .flatMap(peer -> peer.node().flatMap(s.view()::member).stream())
+                                .anyMatch(node -> node.replicaOf(target.id()));
         return replicaIsReturning && hold instanceof Decision.Wait
                 ? Decisions.refuse(hold.reason(), hold.message())
                 : hold;
@@ -325,14 +329,14 @@ final class DemotionPlanner {
                 .or(() -> candidates.returning().map(replica -> candidates.awaitReturning()))
                 // a lost replica is reported before an arriving pod, because a pod that arrives empty may belong to any
                 // shard
-                .or(() -> ReplicaHold.unjoined(s, target)
+                .or(() -> ReplicaReturnWait.unjoined(s, target)
                         .filter(hold -> s.automatic().orElseThrow().moving().isEmpty()))
                 .or(() -> arriving()
                         .map(pod -> Decisions.wait(
                                 Reason.WaitingForReplica,
                                 "pod " + pod + " is moving to another worker, and may then take over from "
                                         + target.name())))
-                .or(() -> ReplicaHold.ofAbsent(s, target))
+                .or(() -> ReplicaReturnWait.ofAbsent(s, target))
                 .orElseThrow();
     }
 
@@ -346,7 +350,8 @@ final class DemotionPlanner {
         return "no node can take over from " + target.name() + ": no replica (" + candidates.whyNone()
                 + ") and no spare node"
                 + Room.cannotFork(target)
-                        .or(() -> Backlog.doesNotFit(target, s.rights().keyLoss()))
+                        .or(() -> ReplicationBacklogCheck.doesNotFit(
+                                target, s.rights().keyLoss()))
                         .map(why -> " (" + target.name() + " " + why + ")")
                         .orElse("")
                 + ". Add a replica or an empty node on another worker" + standIn.passedOver();

@@ -6,7 +6,7 @@ import dev.redismaintenance.cluster.node.Setting;
 import dev.redismaintenance.cluster.pod.Mark;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.view.Member;
-import dev.redismaintenance.gate.Moment;
+import dev.redismaintenance.gate.GatePhase;
 import dev.redismaintenance.gate.Verdict;
 import dev.redismaintenance.plan.ArrivingPods;
 import dev.redismaintenance.plan.AssumedOutages;
@@ -16,7 +16,7 @@ import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Recorded;
 import dev.redismaintenance.plan.Request;
 import dev.redismaintenance.plan.Request.Relief;
-import dev.redismaintenance.plan.Scope;
+import dev.redismaintenance.plan.MaintenanceScope;
 import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.Step;
 import dev.redismaintenance.plan.member.Membership;
@@ -41,12 +41,12 @@ import java.util.stream.Stream;
  *
  * <ol>
  * <li>The target must be found: its pod, its server, the node id that was recorded. One that is down is released as it is
- *     ({@link DownMember}).</li>
+ *     ({@link DownNodeRules}).</li>
  * <li>Before anything is changed: servers that all came back at new addresses are brought together ({@link Reunion}); every gate, for the
  * cluster as it is and as it will be, and a way to give up the slots.</li>
  * <li>Take the snapshot, unless one is there.</li>
  * <li>Close: mark the pod, and keep the server from changing shards. Re-asserted whenever it is found missing (a restart loses both; since
- *     when is then as was noted before). The server can always be promoted: it may be the last copy of its shard ({@link Promotion}).</li>
+ *     when is then as was noted before). The server can always be promoted: it may be the last copy of its shard ({@link UnplannedPromotion}).</li>
  * <li>While no server can be read, the cause is told and nothing else is decided. A {@link StaleImport} is cancelled.</li>
  * <li>Bring servers together again that all came back at new addresses ({@link Reunion}).</li>
  * <li>Bring the node back into the cluster, or make it tell its right address, where it came back changed. Finish slots that are half-way,
@@ -55,7 +55,7 @@ import java.util.stream.Stream;
  *     primary ({@link ChainedReplicas}).</li>
  * <li>A replica's duty goes to a spare that is pinned to the shard and in sync before the node lets go; without a spare it stays.</li>
  * <li>Nothing left to do: the gates are asked once more, and only when they pass is the node in maintenance. Where other nodes of its
- *     machine have still to follow, it waits for them ({@link Scope}).</li>
+ *     machine have still to follow, it waits for them ({@link MaintenanceScope}).</li>
  * </ol>
  *
  * <p>Until the server of a pod that is deleted has stopped, {@link DeletionPlanner} decides in place of all but the first and third step.
@@ -117,7 +117,7 @@ public final class EnterPlanner {
                     + " no longer exists. Restore it from a backup, or set overwriteSnapshot: true to record the present state"));
         }
         if (s.trouble().isPresent()) {
-            return DownMember.admit(s, s.trouble().get());
+            return DownNodeRules.admit(s, s.trouble().get());
         }
         if (s.target().filter(t -> !t.reachable()).isPresent()) {
             // seen a moment apart from the others of its machine
@@ -144,7 +144,7 @@ public final class EnterPlanner {
             return left;
         }
         return target.voter() ? new DemotionPlanner(s, request, target, departure).admit()
-                : Decisions.blocked(Moment.STEP, Decisions.ask(s, s.view(), departure.admission(request.scope()), departure.touched()),
+                : Decisions.blocked(GatePhase.STEP, Decisions.ask(s, s.view(), departure.admission(request.scope()), departure.touched()),
                 Reason.GateRefused);
     }
 
@@ -171,7 +171,7 @@ public final class EnterPlanner {
     private boolean hasGotShard(Recorded recorded) {
         return s.begun() && !recorded.isNamed() && !recorded.slotsMoved() && !s.sharesSnapshot()
                 && recorded.placement().shardSlots(recorded.placement().node()).isEmpty()
-                && s.target().filter(node -> !s.lent().contains(node.id())).filter(node -> DownMember.atStart(s) && node.receivesStream()
+                && s.target().filter(node -> !s.lent().contains(node.id())).filter(node -> DownNodeRules.atStart(s) && node.receivesStream()
                         || !node.slots().minus(s.guests()).isEmpty() && !s.view().replicasOf(node.id()).isEmpty()).isPresent();
     }
 
@@ -192,7 +192,7 @@ public final class EnterPlanner {
                     Reason.Closing, "labelling pod " + request.podName() + " as in maintenance"));
         }
         boolean reverted = s.remembered().reverted().settings().contains(Setting.ALLOW_REPLICA_MIGRATION);
-        return s.target().filter(t -> t.reachable() && !reverted && !DownMember.atStart(s))
+        return s.target().filter(t -> t.reachable() && !reverted && !DownNodeRules.atStart(s))
                 .flatMap(t -> differing(t, Setting.ALLOW_REPLICA_MIGRATION, Setting.given(Setting.ALLOW_REPLICA_MIGRATION)));
     }
 
@@ -220,7 +220,7 @@ public final class EnterPlanner {
 
     private Optional<Decision> mend() {
         // no MEET reaches a server whose cluster bus differs, and it can leave without one
-        Optional<NodeId> cutOff = TlsSplit.cutOff(s.view()).filter(m -> !m.isolated()).map(Member::id);
+        Optional<NodeId> cutOff = ClusterBusTlsMismatch.cutOff(s.view()).filter(m -> !m.isolated()).map(Member::id);
         return s.node().filter(id -> !cutOff.equals(Optional.of(id))).flatMap(id -> Membership.mend(s, id))
                 .or(() -> s.recorded().flatMap(r -> new Succession(s, r).goOn()))
                 .or(() -> s.loans().stream().flatMap(l -> Membership.mend(s, l.spare()).stream()).findFirst());
@@ -230,12 +230,12 @@ public final class EnterPlanner {
     private Optional<Decision> rejoin() {
         boolean successor = s.recorded().filter(r -> !r.predecessors().isEmpty() && !r.slotsMoved()).isPresent();
         boolean awaited = s.pod().filter(pod -> !pod.ready() && !pod.terminating() && pod.leave().request().isEmpty()).isPresent();
-        return s.target().filter(node -> request.scope() == Scope.MOVE && successor && awaited && node.reachable())
-                .flatMap(node -> RecordedShard.rejoin(s, node));
+        return s.target().filter(node -> request.scope() == MaintenanceScope.MOVE && successor && awaited && node.reachable())
+                .flatMap(node -> SnapshotShardFinder.rejoin(s, node));
     }
 
     private Optional<Decision> lastCopy() {
-        return DownMember.atStart(s) ? DownMember.lastCopy(s) : Optional.empty();
+        return DownNodeRules.atStart(s) ? DownNodeRules.lastCopy(s) : Optional.empty();
     }
 
     private Optional<Decision> finishHalfWay() {
@@ -247,7 +247,7 @@ public final class EnterPlanner {
     private Optional<Decision> giveUpSlots() {
         return s.target().filter(Member::voter)
                 .flatMap(voter -> RefusingServer.refuses(s).or(() -> new DemotionPlanner(s, request, voter, departure).next()))
-                .map(next -> DownMember.withoutSlotMove(s, next));
+                .map(next -> DownNodeRules.withoutSlotMove(s, next));
     }
 
     private Optional<Decision> gatherReplicas() {
@@ -257,7 +257,7 @@ public final class EnterPlanner {
     private Optional<Decision> moveReplicaDuty() {
         // a pod that moves takes its duty with it
         Optional<Member> replica = s.target().filter(m -> m.role() == Role.REPLICA && request.evictHaReplica()
-                && request.relief() != Relief.NEVER && request.scope() != Scope.MOVE && !DownMember.atStart(s)
+                && request.relief() != Relief.NEVER && request.scope() != MaintenanceScope.MOVE && !DownNodeRules.atStart(s)
                 // told to let go, it would end
                 && !diskSeemsFull(m));
         // a primary without slots has no data that a copy would be of
@@ -298,14 +298,14 @@ public final class EnterPlanner {
 
     private Decision settle() {
         NodeId node = s.recorded().orElseThrow().placement().node();
-        Set<NodeId> touched = new TreeSet<>(request.scope() == Scope.MOVE ? Set.of() : s.machineOfTarget());
+        Set<NodeId> touched = new TreeSet<>(request.scope() == MaintenanceScope.MOVE ? Set.of() : s.machineOfTarget());
         touched.add(node);
-        if (!DownMember.still(s)) {
+        if (!DownNodeRules.still(s)) {
             s.view().ownersOf(s.recorded().get().placement().shardSlots(node)).forEach(owner -> touched.add(owner.id()));
         }
         List<Verdict> verdicts = Decisions.ask(s, s.view(), departure.release(), AssumedOutages.withoutDown(s, touched));
-        List<Verdict> safety = Moment.IN_MAINTENANCE.heard(verdicts);
-        Optional<Decision> blocked = Decisions.blocked(Moment.IN_MAINTENANCE, verdicts, Reason.NoLongerSafe);
+        List<Verdict> safety = GatePhase.IN_MAINTENANCE.heard(verdicts);
+        Optional<Decision> blocked = Decisions.blocked(GatePhase.IN_MAINTENANCE, verdicts, Reason.NoLongerSafe);
         return switch (request.scope()) {
             case MACHINE -> blocked.orElseGet(() -> released(node, safety, verdicts));
             case PART -> blocked.map(d -> d instanceof Decision.Wait ? d
@@ -321,7 +321,7 @@ public final class EnterPlanner {
         String overridden = safety.stream().filter(v -> v.answer() == Verdict.Answer.Overridden).map(v -> v.gate() + " is "
                 + v.message()).collect(Collectors.joining("; "));
         return new Decision.Done(Reason.InMaintenance, overridden.isEmpty()
-                ? "pod " + request.podName() + (DownMember.still(s) ? " is down," : "")
+                ? "pod " + request.podName() + (DownNodeRules.still(s) ? " is down," : "")
                         + " owns no slot and every shard is served elsewhere; " + machine() + " may be serviced" + serving(node)
                 + s.target().filter(EnterPlanner::diskSeemsFull).map(EnterPlanner::cannotWrite).orElse("")
                 : "pod " + request.podName() + " owns no slot, but not all safety checks passed. Whoever overrode them decided that the "

@@ -9,7 +9,7 @@ import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.ElectionPause;
 import dev.redismaintenance.plan.Reason;
-import dev.redismaintenance.plan.Remembered;
+import dev.redismaintenance.plan.RememberedFacts;
 import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.Step;
 import java.time.Duration;
@@ -43,7 +43,7 @@ public final class FailoverPacing {
     }
 
     private static Optional<Decision> whilePending(
-            Remembered.Failover failover, Decision decision, ClusterView view, String maintenance, Instant now) {
+            RememberedFacts.Failover failover, Decision decision, ClusterView view, String maintenance, Instant now) {
         Duration age = Duration.between(failover.asked(), now);
         if (failover.denied().isPresent()) {
             return failover.handover()

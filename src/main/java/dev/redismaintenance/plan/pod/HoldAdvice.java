@@ -2,24 +2,22 @@ package dev.redismaintenance.plan.pod;
 
 import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.node.Setting;
-import dev.redismaintenance.cluster.pod.LeaveRequest;
 import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.pod.StopRequest;
 import dev.redismaintenance.cluster.text.MessageText;
 import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.plan.AutomaticRequest;
 import dev.redismaintenance.plan.CliCommand;
 import dev.redismaintenance.plan.Decision;
-import dev.redismaintenance.plan.Hold;
+import dev.redismaintenance.plan.HoldPurpose;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.StoppedPods;
-import dev.redismaintenance.plan.replica.BrokenLink;
+import dev.redismaintenance.plan.replica.BrokenReplicationLink;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Adds advice to the message of a maintenance whose pod the webhook holds: the safest way to end the wait. If deleting
@@ -37,10 +35,10 @@ final class HoldAdvice {
             Set.of(Reason.WaitingForReplica, Reason.ReplicaAway, Reason.ReplicaNotJoined);
 
     private final Situation s;
-    private final LeaveRequest.Kind kind;
+    private final StopRequest.Kind kind;
     private final StoppedPods stopped;
 
-    private HoldAdvice(Situation s, LeaveRequest.Kind kind) {
+    private HoldAdvice(Situation s, StopRequest.Kind kind) {
         this.s = s;
         this.kind = kind;
         this.stopped = s.subject().stopped();
@@ -54,8 +52,8 @@ final class HoldAdvice {
     static Decision addTo(Decision decision, Situation s) {
         return s.automatic()
                 .flatMap(AutomaticRequest::kind)
-                .or(() -> s.pod().flatMap(pod -> pod.leave().request()).map(LeaveRequest::kind))
-                .filter(kind -> s.pod().isPresent() && decision.reason().hold() != Hold.NOTHING)
+                .or(() -> s.pod().flatMap(pod -> pod.leave().request()).map(StopRequest::kind))
+                .filter(kind -> s.pod().isPresent() && decision.reason().hold() != HoldPurpose.NOTHING)
                 .map(kind -> new HoldAdvice(s, kind).addTo(decision))
                 .orElse(decision);
     }
@@ -67,20 +65,23 @@ final class HoldAdvice {
                     .or(() -> repair(!namesRepair))
                     .or(() -> brokenLink().filter(cause -> !namesRepair))
                     .or(() -> unusedSpare(decision.reason()))
-.or(() -> fewerReplicas().filter(text -> DeletionCost.of(s) == DeletionCost.WRITES));
+                    .or(() -> fewerReplicas().filter(text -> DeletionCost.of(s) == DeletionCost.WRITES));
             String message = withStep(decision, step);
             Optional<String> cost = cost().filter(text -> decision.reason() != Reason.NothingCanTakeOver);
-            return decision.saying(cost.map(text -> MessageText.withWarning(message, text)).orElse(message));
+            return decision.saying(
+                    cost.map(text -> MessageText.withWarning(message, text)).orElse(message));
         }
         if (WAITS_FOR_SERVERS.contains(decision.reason()) && decision instanceof Decision.Wait) {
             return decision.saying(withStep(
-                    decision, repair(decision.reason().hold() == Hold.SHARD).or(() -> pendingReplica(decision.reason()))));
+                    decision,
+                    repair(decision.reason().hold() == HoldPurpose.SHARD).or(() -> pendingReplica(decision.reason()))));
         }
         return decision;
     }
 
     private static String withStep(Decision decision, Optional<String> step) {
-        return step.map(text -> MessageText.withNextStep(decision.message(), text)).orElse(decision.message());
+        return step.map(text -> MessageText.withNextStep(decision.message(), text))
+                .orElse(decision.message());
     }
 
     /**
@@ -167,8 +168,8 @@ final class HoldAdvice {
     private Optional<String> brokenLink() {
         return s.node().flatMap(s.view()::primaryOf).stream()
                 .flatMap(primary -> s.view().replicasOf(primary.id()).stream()
-                        .filter(replica -> BrokenLink.isDown(replica, primary))
-                        .flatMap(replica -> BrokenLink.cause(replica, primary).stream()))
+                        .filter(replica -> BrokenReplicationLink.isDown(replica, primary))
+                        .flatMap(replica -> BrokenReplicationLink.cause(replica, primary).stream()))
                 .findFirst();
     }
 
@@ -209,15 +210,15 @@ final class HoldAdvice {
                 .flatMap(primary -> primary.setting(Setting.MIN_REPLICAS_TO_WRITE)
                         .map(Integer::parseInt)
                         .filter(demanded -> demanded > 0)
-                        .map(demanded -> "Add a replica, or accept writes with one replica fewer until the pod is back: "
-                                + CliCommand.on(
-                                        s.view()
-                                                .shardOf(primary.id())
-                                                .filter(m ->
-                                                        m.reachable() && m.pod().isPresent())
-                                                .toList(),
-                                        "CONFIG SET " + Setting.MIN_REPLICAS_TO_WRITE + " " + (demanded - 1))
-                                ));
+                        .map(demanded ->
+                                "Add a replica, or accept writes with one replica fewer until the pod is back: "
+                                        + CliCommand.on(
+                                                s.view()
+                                                        .shardOf(primary.id())
+                                                        .filter(m -> m.reachable()
+                                                                && m.pod().isPresent())
+                                                        .toList(),
+                                                "CONFIG SET " + Setting.MIN_REPLICAS_TO_WRITE + " " + (demanded - 1))));
     }
 
     private Optional<String> cost() {
@@ -226,11 +227,11 @@ final class HoldAdvice {
             case NOTHING -> Optional.empty();
             case COPY ->
                 ReleasePlanner.updatedWithoutCopy(s)
-                        .filter(replica -> kind == LeaveRequest.Kind.Update)
+                        .filter(replica -> kind == StopRequest.Kind.Update)
                         .map(replica -> "The update takes no further replica until " + replica.name()
                                 + " has a copy of its shard");
             case PRIMARY_CRASH ->
-                Optional.of("Do not delete " + pod + ": " + HoldText.of(s, DeletionCost.PRIMARY_CRASH));
+                Optional.of("Do not delete " + pod + ": " + DeletionCostText.of(s, DeletionCost.PRIMARY_CRASH));
             case VOLUME -> Optional.of("Keep the volume of " + pod + ": it may hold the last copy of a shard");
             case WRITES -> Optional.of("Deleting " + pod + " now would stop the writes of its shard");
             case ELECTION -> Optional.of("Deleting " + pod + " now can lose data");

@@ -13,7 +13,7 @@ import dev.redismaintenance.cluster.view.Loan;
 import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.cluster.view.Placement;
 import dev.redismaintenance.cluster.view.Position;
-import dev.redismaintenance.gate.Moment;
+import dev.redismaintenance.gate.GatePhase;
 import dev.redismaintenance.gate.Peer;
 import dev.redismaintenance.gate.Verdict;
 import dev.redismaintenance.plan.AutomaticRequest;
@@ -23,21 +23,21 @@ import dev.redismaintenance.plan.Decisions;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Recorded;
 import dev.redismaintenance.plan.Request;
-import dev.redismaintenance.plan.Scope;
+import dev.redismaintenance.plan.MaintenanceScope;
 import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.Step;
 import dev.redismaintenance.plan.member.Membership;
 import dev.redismaintenance.plan.member.Reunion;
 import dev.redismaintenance.plan.member.Succession;
-import dev.redismaintenance.plan.replica.BrokenLink;
+import dev.redismaintenance.plan.replica.BrokenReplicationLink;
 import dev.redismaintenance.plan.replica.Candidates;
 import dev.redismaintenance.plan.replica.ChainedReplicas;
 import dev.redismaintenance.plan.replica.MigratedReplicas;
-import dev.redismaintenance.plan.replica.Mismatches;
+import dev.redismaintenance.plan.replica.TakeoverMismatches;
 import dev.redismaintenance.plan.replica.TakeoverChecks;
 import dev.redismaintenance.plan.settings.Pin;
 import dev.redismaintenance.plan.settings.SettingsBack;
-import dev.redismaintenance.plan.slots.FunctionsBack;
+import dev.redismaintenance.plan.slots.FunctionLibraryRestorer;
 import dev.redismaintenance.plan.slots.LeftOpen;
 import dev.redismaintenance.plan.slots.MigrationPause;
 import dev.redismaintenance.plan.slots.SlotsBack;
@@ -104,7 +104,7 @@ public final class LeavePlanner {
     }
 
     private Decision putBack() {
-        if (DownMember.needsNoRestore(s) && !DownMember.awaitsServer(s, request)) {
+        if (DownNodeRules.needsNoRestore(s) && !DownNodeRules.awaitsServer(s, request)) {
             return putSettingsBack().or(this::cleanUp).orElseThrow();
         }
         return Stream.<Supplier<Optional<Decision>>>of(
@@ -155,7 +155,7 @@ public final class LeavePlanner {
     }
 
     private Optional<Decision> restoreFunctions() {
-        return keepsRole() ? Optional.empty() : FunctionsBack.next(s, slotsMoved());
+        return keepsRole() ? Optional.empty() : FunctionLibraryRestorer.next(s, slotsMoved());
     }
 
     private Optional<Decision> giveBackSlots() {
@@ -235,7 +235,7 @@ public final class LeavePlanner {
     private Optional<Decision> open() {
         if (!keepsRole()) {
             List<Verdict> verdicts = Decisions.ask(s, s.view(), s.awayWithoutTarget(), Set.of());
-            Optional<Decision> blocked = Decisions.blocked(Moment.OPENING, verdicts, Reason.GateRefused);
+            Optional<Decision> blocked = Decisions.blocked(GatePhase.OPENING, verdicts, Reason.GateRefused);
             if (blocked.isPresent()) {
                 return blocked;
             }
@@ -282,7 +282,7 @@ public final class LeavePlanner {
         SlotRanges recorded = placement().shardSlots(own.id());
         // a rebalance is the owner's change, so the node returns to its shard as that is now
         Optional<SlotRanges> rebalanced = s.recorded().filter(r -> !r.isNamed() && s.transfers().isEmpty() && s.guests().isEmpty())
-                .flatMap(r -> RecordedShard.primary(s)).map(Member::slots);
+                .flatMap(r -> SnapshotShardFinder.primary(s)).map(Member::slots);
         if (rebalanced.isPresent()) {
             return rebalanced.get();
         }
@@ -297,7 +297,7 @@ public final class LeavePlanner {
                     + ", which runs "
                     + TakeoverChecks.version(owner) + ": update it");
         }
-        return TakeoverChecks.cannotWrite(node).map(why -> why + ": " + node.writeRepair()).or(() -> Mismatches.obstacle(owner, node))
+        return TakeoverChecks.cannotWrite(node).map(why -> why + ": " + node.writeRepair()).or(() -> TakeoverMismatches.obstacle(owner, node))
                 .filter(why -> placement().own().role() == Role.PRIMARY).map(why -> node.name() + " " + why);
     }
 
@@ -333,7 +333,7 @@ public final class LeavePlanner {
         }
         // while a spare stands in for it, it has to be as good as the spare; else it may lag as it may have done before
         return node.inSync() || s.loans().isEmpty() && node.receivesStream() ? Optional.empty()
-                : Optional.of(BrokenLink.await(s.view(), node, owner, node.name() + " is not in sync with " + owner.name() + " yet"));
+                : Optional.of(BrokenReplicationLink.await(s.view(), node, owner, node.name() + " is not in sync with " + owner.name() + " yet"));
     }
 
     /** A newer server stays a replica if its shard has older ones that no update is going to replace, as below a partition. */
@@ -351,7 +351,7 @@ public final class LeavePlanner {
         }
         // the rest of a worker waits for the pod that has moved first, so that one must wait for nobody who waits for the worker
         Optional<Peer> first = s.peers().stream().filter(p -> p.is(Peer.Is.LEAVING) || p.is(Peer.Is.HOMEWARD))
-                .filter(p -> request.scope() != Scope.MOVE || s.subject().machine().isEmpty()).findFirst();
+                .filter(p -> request.scope() != MaintenanceScope.MOVE || s.subject().machine().isEmpty()).findFirst();
         // the shard from which the owner is borrowed may need it for that pod
         boolean borrowed = s.loans().stream().anyMatch(loan -> loan.spare().equals(owner.id()) && loan.former().isPresent());
         // a person waits for the end of their own maintenance, and its pod is out of its Services until then
@@ -446,7 +446,7 @@ public final class LeavePlanner {
         List<Member> owners = home(primaryAtHome(loan));
         if (owners.size() != 1 || spare.replicaOf(owners.get(0).id())) {
             return owners.size() == 1 && !spare.receivesStream()
-                    ? Optional.of(BrokenLink.await(s.view(), spare, owners.get(0),
+                    ? Optional.of(BrokenReplicationLink.await(s.view(), spare, owners.get(0),
                             spare.name() + " does not replicate from " + owners.get(0).name() + " yet"))
                     : Optional.empty();
         }
@@ -573,8 +573,8 @@ public final class LeavePlanner {
         return primary.stream().flatMap(p -> s.view().replicasOf(p.id()).stream()).filter(m -> m.reachable() && !m.receivesStream())
                 .filter(m -> placement().positions().containsKey(m.id()) && s.loans().stream().noneMatch(l -> l.spare().equals(m.id())))
                 // such a link was down before, and nothing is left to restore on that replica
-                .filter(m -> !BrokenLink.lacksPassword(m, primary.get())).findFirst()
-                .map(m -> BrokenLink.await(s.view(), m, primary.get(), m.name() + " does not replicate from " + primary.get().name()
+                .filter(m -> !BrokenReplicationLink.lacksPassword(m, primary.get())).findFirst()
+                .map(m -> BrokenReplicationLink.await(s.view(), m, primary.get(), m.name() + " does not replicate from " + primary.get().name()
                         + " yet; everything else is restored"));
     }
 

@@ -56,7 +56,9 @@ public final class RefusingServer {
         if (trouble.reason() != Reason.AuthenticationFailed || others == 0) {
             return trouble.message();
         }
-        return MessageText.withNextStep(trouble.message(), "The other " + (others == 1 ? "node accepts" : others + " nodes accept")
-                + " this login, so a restart has probably lost it. Set it on this server again, and save it (ACL SAVE)");
+        return MessageText.withNextStep(
+                trouble.message(),
+                "The other " + (others == 1 ? "node accepts" : others + " nodes accept")
+                        + " this login, so a restart has probably lost it. Set it on this server again, and save it (ACL SAVE)");
     }
 }

@@ -2,13 +2,13 @@ package dev.redismaintenance.plan.pod;
 
 import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.pod.DisruptionApproval;
-import dev.redismaintenance.cluster.pod.LeaveRequest;
 import dev.redismaintenance.cluster.pod.Mark;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.pod.Revision;
+import dev.redismaintenance.cluster.pod.StopRequest;
 import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.gate.GateName;
-import dev.redismaintenance.plan.Hold;
+import dev.redismaintenance.plan.HoldPurpose;
 import dev.redismaintenance.plan.Situation;
 import java.util.Collections;
 import java.util.Optional;
@@ -32,29 +32,31 @@ public final class ReleasePlanner {
 
     private ReleasePlanner() {}
 
-    public static Release decide(Situation s, ReleaseRequest request) {
+    public static ReleaseDecision decide(Situation s, ReleaseRequest request) {
         DeletionCost cost = DeletionCost.of(s);
-        return new Release(cause(s, request, cost), cost);
+        return new ReleaseDecision(cause(s, request, cost), cost);
     }
 
-    private static Release.Cause cause(Situation s, ReleaseRequest request, DeletionCost cost) {
+    private static ReleaseDecision.Cause cause(Situation s, ReleaseRequest request, DeletionCost cost) {
         if (!isAcceptable(s, request, cost)) {
-            return Release.Cause.NEEDED;
+            return ReleaseDecision.Cause.NEEDED;
         }
         if (request.progress() == ReleaseRequest.Progress.PREPARED) {
-            return Release.Cause.PREPARED;
+            return ReleaseDecision.Cause.PREPARED;
         }
         if (request.progress() == ReleaseRequest.Progress.ENDING
                 || s.mark().filter(Mark::open).isPresent()) {
-            return Release.Cause.IN_SERVICE;
+            return ReleaseDecision.Cause.IN_SERVICE;
         }
         boolean stalled = request.progress() == ReleaseRequest.Progress.STALLED;
         DisruptionApproval approval = s.pod().map(PodFacts::leave).orElse(DisruptionApproval.NONE);
         // without the webhook, the label promises that the safety checks pass, so a stalled maintenance withdraws it
         if (approval.released() && (!stalled || request.kind().isPresent() || approval.unneeded())) {
-            return Release.Cause.CONFIRMED;
+            return ReleaseDecision.Cause.CONFIRMED;
         }
-        return request.kind().isPresent() ? withoutMaintenance(s, request, cost) : Release.Cause.AWAITS_MAINTENANCE;
+        return request.kind().isPresent()
+                ? withoutMaintenance(s, request, cost)
+                : ReleaseDecision.Cause.AWAITS_MAINTENANCE;
     }
 
     /**
@@ -69,7 +71,7 @@ public final class ReleasePlanner {
      */
     private static boolean isAcceptable(Situation s, ReleaseRequest request, DeletionCost cost) {
         boolean repairs = cost == DeletionCost.VOLUME
-                && request.is(LeaveRequest.Kind.Update)
+                && request.is(StopRequest.Kind.Update)
                 && s.pod()
                         .map(PodFacts::reach)
                         .filter(server -> server.started().isPresent() && !server.restartsWithData())
@@ -81,23 +83,23 @@ public final class ReleasePlanner {
         return cost.isHarmless() || repairs || overridden;
     }
 
-    private static Release.Cause withoutMaintenance(Situation s, ReleaseRequest request, DeletionCost cost) {
+    private static ReleaseDecision.Cause withoutMaintenance(Situation s, ReleaseRequest request, DeletionCost cost) {
         if (DeletionCost.isNoClusterNode(s)) {
-            return Release.Cause.UNNEEDED;
+            return ReleaseDecision.Cause.UNNEEDED;
         }
         if (!request.isSteady() || s.remembered().failover().isPresent()) {
-            return Release.Cause.AWAITS_MAINTENANCE;
+            return ReleaseDecision.Cause.AWAITS_MAINTENANCE;
         }
         if (cost == DeletionCost.NOTHING || cost == DeletionCost.VOLUME) {
-            return Release.Cause.UNNEEDED;
+            return ReleaseDecision.Cause.UNNEEDED;
         }
-        boolean stalled = request.progress() == ReleaseRequest.Progress.STALLED && request.hold() != Hold.TURN;
+        boolean stalled = request.progress() == ReleaseRequest.Progress.STALLED && request.hold() != HoldPurpose.TURN;
         if (!stalled || cost != DeletionCost.COPY || staysForPrimary(s, request)) {
-            return Release.Cause.AWAITS_MAINTENANCE;
+            return ReleaseDecision.Cause.AWAITS_MAINTENANCE;
         }
-        return request.is(LeaveRequest.Kind.Update) && updatedWithoutCopy(s).isPresent()
-                ? Release.Cause.AWAITS_COPY
-                : Release.Cause.UNNEEDED;
+        return request.is(StopRequest.Kind.Update) && updatedWithoutCopy(s).isPresent()
+                ? ReleaseDecision.Cause.AWAITS_COPY
+                : ReleaseDecision.Cause.UNNEEDED;
     }
 
     /**
@@ -106,7 +108,7 @@ public final class ReleasePlanner {
      * exception is a replica that has to move to another worker before it can take over from its primary.
      */
     private static boolean staysForPrimary(Situation s, ReleaseRequest request) {
-        return request.is(LeaveRequest.Kind.Drain)
+        return request.is(StopRequest.Kind.Drain)
                 && !s.subject().movesFirst()
                 && s.pod().flatMap(PodFacts::kubernetesNode).stream()
                         .flatMap(worker -> s.view().onMachine(worker).stream())
@@ -122,7 +124,7 @@ public final class ReleasePlanner {
         Optional<Revision> own = s.pod()
                 .flatMap(PodFacts::revision)
                 .filter(old -> s.target().filter(Member::receivesStream).isPresent());
-        Optional<Member> cutOff = TlsSplit.cutOff(s.view());
+        Optional<Member> cutOff = ClusterBusTlsMismatch.cutOff(s.view());
         return own.flatMap(old -> s.view().all().stream()
                 .filter(m -> (m.role() == Role.REPLICA && !m.receivesStream()) || cutOff.equals(Optional.of(m)))
                 .filter(m -> m.pod()

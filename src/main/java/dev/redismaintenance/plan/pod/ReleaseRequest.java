@@ -1,7 +1,7 @@
 package dev.redismaintenance.plan.pod;
 
-import dev.redismaintenance.cluster.pod.LeaveRequest;
-import dev.redismaintenance.plan.Hold;
+import dev.redismaintenance.cluster.pod.StopRequest;
+import dev.redismaintenance.plan.HoldPurpose;
 import dev.redismaintenance.plan.Reason;
 import java.time.Duration;
 import java.util.Optional;
@@ -13,7 +13,7 @@ import java.util.Optional;
  * @param hold what holding the pod protects, given the present reason of the maintenance
  * @param lasted how long the maintenance has had that reason
  */
-public record ReleaseRequest(Optional<LeaveRequest.Kind> kind, Progress progress, Hold hold, Duration lasted) {
+public record ReleaseRequest(Optional<StopRequest.Kind> kind, Progress progress, HoldPurpose hold, Duration lasted) {
 
     /**
      * How long a reason has to last before a pod is released without its maintenance. Most refusals last only while
@@ -36,25 +36,25 @@ public record ReleaseRequest(Optional<LeaveRequest.Kind> kind, Progress progress
      * Returns a request that only asks whether an existing release still holds. It never releases a running cluster
      * node that was not released before.
      */
-    public static ReleaseRequest toConfirm(Optional<LeaveRequest.Kind> kind) {
-        return new ReleaseRequest(kind, Progress.UNDER_WAY, Hold.TURN, Duration.ZERO);
+    public static ReleaseRequest toConfirm(Optional<StopRequest.Kind> kind) {
+        return new ReleaseRequest(kind, Progress.UNDER_WAY, HoldPurpose.TURN, Duration.ZERO);
     }
 
     /** Returns the request of a maintenance that has nothing left to do. */
     public static ReleaseRequest prepared() {
-        return new ReleaseRequest(Optional.empty(), Progress.PREPARED, Hold.NOTHING, Duration.ZERO);
+        return new ReleaseRequest(Optional.empty(), Progress.PREPARED, HoldPurpose.NOTHING, Duration.ZERO);
     }
 
     boolean isSteady() {
         return lasted.compareTo(STEADY) >= 0;
     }
 
-    boolean is(LeaveRequest.Kind wanted) {
+    boolean is(StopRequest.Kind wanted) {
         return kind.equals(Optional.of(wanted));
     }
 
     /** Returns the request of a drain that stays stalled for this reason. */
     public static ReleaseRequest ofStalledDrain(Reason reason) {
-        return new ReleaseRequest(Optional.of(LeaveRequest.Kind.Drain), Progress.STALLED, reason.hold(), STEADY);
+        return new ReleaseRequest(Optional.of(StopRequest.Kind.Drain), Progress.STALLED, reason.hold(), STEADY);
     }
 }

@@ -4,7 +4,7 @@ import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Situation;
-import dev.redismaintenance.plan.replica.BrokenLink;
+import dev.redismaintenance.plan.replica.BrokenReplicationLink;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -59,12 +59,14 @@ public final class RepeatedCopies {
         return failure
                 + s.view().replicasOf(primary.id()).stream()
                         .filter(replica -> !replica.inSync())
-                        .flatMap(replica -> BrokenLink.olderVersion(replica, primary).stream())
+                        .flatMap(replica -> BrokenReplicationLink.olderVersion(replica, primary).stream())
                         .findFirst()
-                        .or(() -> otherOperator).orElseGet(() -> usualCause(primary));
+                        .or(() -> otherOperator)
+                        .orElseGet(() -> usualCause(primary));
     }
 
     private static String usualCause(Member primary) {
-        return "Most likely the writes during a copy exceed client-output-buffer-limit for replicas: raise it on " + primary.name();
+        return "Most likely the writes during a copy exceed client-output-buffer-limit for replicas: raise it on "
+                + primary.name();
     }
 }

@@ -6,14 +6,14 @@ import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Decisions;
 import dev.redismaintenance.plan.FailureDomain;
+import dev.redismaintenance.plan.MovedPodRisks;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Recorded;
-import dev.redismaintenance.plan.Relocation;
 import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.replica.Candidates;
-import dev.redismaintenance.plan.replica.Mismatches;
 import dev.redismaintenance.plan.replica.PrimarySpread;
 import dev.redismaintenance.plan.replica.TakeoverChecks;
+import dev.redismaintenance.plan.replica.TakeoverMismatches;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -21,7 +21,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Chooses other roles than the recorded roles after pods have moved to other workers ({@link Relocation}), so that the
+ * Chooses other roles than the recorded roles after pods have moved to other workers ({@link MovedPodRisks}), so that the
  * cluster can still lose any one worker. If the cluster could lose any one zone before, roles that preserve that are
  * preferred.
  *
@@ -35,16 +35,16 @@ import java.util.stream.Collectors;
  */
 final class RolePlanner {
     private final Situation s;
-    private final Relocation relocation;
+    private final MovedPodRisks relocation;
 
-    private RolePlanner(Situation s, Relocation relocation) {
+    private RolePlanner(Situation s, MovedPodRisks relocation) {
         this.s = s;
         this.relocation = relocation;
     }
 
     /** Returns empty if the recorded roles are as safe as they were. */
     static Optional<RolePlanner> of(Situation s) {
-        return Relocation.of(s).map(relocation -> new RolePlanner(s, relocation));
+        return MovedPodRisks.of(s).map(relocation -> new RolePlanner(s, relocation));
     }
 
     /**
@@ -125,7 +125,7 @@ final class RolePlanner {
         }
         // the operator reads which users and modules are in use only for the node's own shard. In any other shard,
         // every difference may break the application
-        if (Mismatches.exist(primary, replica)
+        if (TakeoverMismatches.exist(primary, replica)
                 && s.ownersOfShard().stream().noneMatch(owner -> owner.id().equals(primary.id()))) {
             return false;
         }

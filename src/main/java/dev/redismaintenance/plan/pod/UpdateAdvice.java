@@ -1,7 +1,7 @@
 package dev.redismaintenance.plan.pod;
 
 import dev.redismaintenance.cluster.node.NodeReport;
-import dev.redismaintenance.cluster.node.Profile;
+import dev.redismaintenance.cluster.node.ServerProfile;
 import dev.redismaintenance.cluster.node.Setting;
 import dev.redismaintenance.cluster.pod.Reach;
 import dev.redismaintenance.cluster.text.Bytes;
@@ -13,7 +13,7 @@ import dev.redismaintenance.plan.CliCommand;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Situation;
-import dev.redismaintenance.plan.replica.BrokenLink;
+import dev.redismaintenance.plan.replica.BrokenReplicationLink;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -36,7 +36,7 @@ final class UpdateAdvice {
     private UpdateAdvice() {}
 
     static Decision addTo(Decision decision, Situation s) {
-        return TlsSplit.explain(decision, s).orElseGet(() -> withCommands(decision, s));
+        return ClusterBusTlsMismatch.explain(decision, s).orElseGet(() -> withCommands(decision, s));
     }
 
     private static Decision withCommands(Decision decision, Situation s) {
@@ -49,7 +49,8 @@ final class UpdateAdvice {
                 .flatMap(s.view()::primaryOf)
                 .flatMap(primary ->
                         withLowerLimit(s.view(), primary).map(replica -> lowerLimit(s.view(), primary, replica)));
-        return memory.or(() -> password(s.view())).or(() -> authority(s.view()))
+        return memory.or(() -> password(s.view()))
+                .or(() -> authority(s.view()))
                 .map(decision::saying)
                 .orElse(decision);
     }
@@ -76,8 +77,7 @@ final class UpdateAdvice {
         return replica.name() + " cannot take over from " + primary.name() + ", because its maxmemory is only "
                 + Bytes.text(limit)
                 + ". To keep that limit, set it on the other servers too, which then evict keys: "
-                + CliCommand.on(servers(view, m -> limit(m) > limit), "CONFIG SET maxmemory " + limit)
-                ;
+                + CliCommand.on(servers(view, m -> limit(m) > limit), "CONFIG SET maxmemory " + limit);
     }
 
     private static List<Member> servers(ClusterView view, Predicate<Member> which) {
@@ -89,11 +89,13 @@ final class UpdateAdvice {
     private static Optional<String> password(ClusterView view) {
         return view.voters()
                 .flatMap(primary -> view.replicasOf(primary.id()).stream()
-                        .filter(replica -> BrokenLink.passwordsDiffer(replica, primary))
+                        .filter(replica -> BrokenReplicationLink.passwordsDiffer(replica, primary))
                         .flatMap(replica -> Stream.of(replica, primary)))
                 .filter(m -> m.pod().isPresent())
                 .max(BY_START)
-                .map(updated -> updated.name() + " and the other servers cannot replicate, because their passwords differ. " + password(view, updated));
+                .map(updated ->
+                        updated.name() + " and the other servers cannot replicate, because their passwords differ. "
+                                + password(view, updated));
     }
 
     /**
@@ -104,7 +106,7 @@ final class UpdateAdvice {
         int wanted = updated.credentials().password();
         List<Member> outdated = servers(
                 view, m -> m.credentials().password() != 0 && m.credentials().password() != wanted);
-        if (wanted == Profile.Credentials.NO_PASSWORD) {
+        if (wanted == ServerProfile.Credentials.NO_PASSWORD) {
             return "Remove the password of the other servers too, which opens them to every client: "
                     + CliCommand.script(
                             outdated,
@@ -118,7 +120,8 @@ final class UpdateAdvice {
                         + ShellText.quote(reach.container().namespace()) + " -o "
                         + ShellText.quote("jsonpath={.data." + key.key().replace(".", "\\.") + "}")
                         + " | base64 -d");
-        boolean open = outdated.stream().anyMatch(m -> m.credentials().password() == Profile.Credentials.NO_PASSWORD);
+        boolean open =
+                outdated.stream().anyMatch(m -> m.credentials().password() == ServerProfile.Credentials.NO_PASSWORD);
         return "Give the other servers the password of " + updated.name()
                 + (fromSecret.isPresent() ? "" : " (as the variable NEW_PASSWORD)")
                 + (open
@@ -140,10 +143,13 @@ final class UpdateAdvice {
         Optional<Member> updated = servers(view, m -> m.credentials().authority() != 0).stream()
                 .max(BY_START)
                 .filter(m -> m.failing() || !m.inSync());
-        return updated.map(newest -> servers(view, m -> BrokenLink.authoritiesDiffer(m, newest)))
+        return updated.map(newest -> servers(view, m -> BrokenReplicationLink.authoritiesDiffer(m, newest)))
                 .filter(outdated -> !outdated.isEmpty())
-                .map(outdated -> updated.get().name() + " has a new certificate authority, which the other servers do not trust. "
-                        + (outdated.stream().anyMatch(UpdateAdvice::demandsCertificate) ? keepCertificate(updated.get()) : reload(outdated)));
+                .map(outdated -> updated.get().name()
+                        + " has a new certificate authority, which the other servers do not trust. "
+                        + (outdated.stream().anyMatch(UpdateAdvice::demandsCertificate)
+                                ? keepCertificate(updated.get())
+                                : reload(outdated)));
     }
 
     /** Such a server refuses the command line client, because the pod has only the new certificate by now (measured). */
@@ -158,6 +164,7 @@ final class UpdateAdvice {
 
     private static String reload(List<Member> outdated) {
         return "When their pods have the new files, load them. Clients then need the new authority, and writes can pause: "
-                + CliCommand.script(outdated, "", false, cli -> cli + " CONFIG GET tls-cert-file | xargs " + cli + " CONFIG SET");
+                + CliCommand.script(
+                        outdated, "", false, cli -> cli + " CONFIG GET tls-cert-file | xargs " + cli + " CONFIG SET");
     }
 }

@@ -3,14 +3,14 @@ package dev.redismaintenance.plan.rehearsal;
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.SlotRanges;
 import dev.redismaintenance.cluster.node.NodeReport;
-import dev.redismaintenance.cluster.node.Profile;
+import dev.redismaintenance.cluster.node.ServerProfile;
 import dev.redismaintenance.cluster.pod.Mark;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.slots.Transfer;
 import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.cluster.view.Redescribed;
-import dev.redismaintenance.plan.Admission;
+import dev.redismaintenance.plan.SnapshotUse;
 import dev.redismaintenance.plan.Recorded;
 import dev.redismaintenance.plan.Request;
 import dev.redismaintenance.plan.Situation;
@@ -45,7 +45,7 @@ final class Imagined {
         return switch (step) {
             case Step.TakeSnapshot _ ->
                     s.with(Optional.of(new Recorded(SNAPSHOT, s.toRecord(request), List.of(), true, Optional.empty(), List.of(), List.of(),
-                            false, Admission.sole(s.pod().flatMap(PodFacts::kubernetesNode)))));
+                            false, SnapshotUse.sole(s.pod().flatMap(PodFacts::kubernetesNode)))));
             case Step.WriteMark w -> marked(Optional.of(w.mark()));
             case Step.RemoveMark _ -> marked(Optional.empty());
             case Step.DeleteSnapshot d ->
@@ -109,7 +109,7 @@ final class Imagined {
     }
 
     private NodeReport withLibraries(NodeReport target, Step.CopyFunctions copy) {
-        Map<String, String> source = s.view().member(copy.from()).flatMap(Member::profile).flatMap(Profile::libraries).orElseThrow();
+        Map<String, String> source = s.view().member(copy.from()).flatMap(Member::profile).flatMap(ServerProfile::libraries).orElseThrow();
         Map<String, String> libraries = new HashMap<>(target.profile().libraries().orElseThrow());
         copy.libraries().forEach(name -> libraries.put(name, source.get(name)));
         return target.with(target.profile().withLibraries(Optional.of(libraries)));

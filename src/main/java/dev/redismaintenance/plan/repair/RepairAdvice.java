@@ -52,7 +52,7 @@ public record RepairAdvice(FailureDomain domain) {
                 .filter(last -> copies.withoutReplica())
                 .map(last -> ", and " + last.primary().name() + " has no replica until both have ended")
                 .orElse("");
-        List<Member> pinned = copies.migrating().isEmpty() ? List.of() : NodeMoves.toPin(copies);
+        List<Member> pinned = copies.migrating().isEmpty() ? List.of() : ShardChangeRequirements.toPin(copies);
         String commands = Stream.concat(
                         Stream.of(attach(copies.first(), copies.second().isPresent() && pinned.isEmpty())),
                         copies.second().map(last -> attach(last, false)).stream())
@@ -86,7 +86,7 @@ public record RepairAdvice(FailureDomain domain) {
         String id = attachment.primary().id().value();
         String replicate = "c CLUSTER REPLICATE " + id + " | grep -q OK";
         String copied = "until c INFO replication | grep -q master_link_status:up; do sleep 1; done";
-        if (!NodeMoves.needsReset(node)) {
+        if (!ShardChangeRequirements.needsReset(node)) {
             String isPrimary = "c CLUSTER NODES | grep -q \"^" + id + " .*master\" && ";
             return (node.role() == Role.REPLICA ? isPrimary + "c CLUSTER REPLICATE NO ONE | grep -q OK && " : "")
                     + replicate + " && " + copied;
@@ -94,7 +94,7 @@ public record RepairAdvice(FailureDomain domain) {
         NodeRow primary = node.row(attachment.primary().id())
                 .orElseGet(() -> attachment.primary().report().orElseThrow().own());
         String pin = "c CONFIG SET " + Setting.ALLOW_REPLICA_MIGRATION;
-        boolean pins = first && NodeMoves.needsPin(node);
+        boolean pins = first && ShardChangeRequirements.needsPin(node);
         return "c CLUSTER NODES | grep \"^" + id + " .*master\" | grep -qF "
                 + ShellText.quote(" " + primary.address().host() + ":")
                 + " && c CLUSTER RESET SOFT | grep -q OK && " + (pins ? pin + " no && " : "")

@@ -36,14 +36,14 @@ public record RepairPlanner(RepairSituation s) {
 
     public RepairDecision decide() {
         if (s.record().change().isPresent()) {
-            return new MovePlanner(s, s.record().change().get()).decide();
+            return new ReplicaSwapPlanner(s, s.record().change().get()).decide();
         }
         RepairRecord remembered = s.currentRecord();
         if (!remembered.equals(s.record())) {
             return new RepairDecision.Act(remembered, Optional.empty(), "The earlier steps are forgotten");
         }
         if (s.busy().isPresent() || s.view().blind()) {
-            return waitForRest(RestCheck.disturbance(s).orElseThrow());
+            return waitForRest(ClusterStabilityCheck.disturbance(s).orElseThrow());
         }
         RepairPlan plan = allowed(s.view());
         return plan.changes().isEmpty() ? withoutStep() : next(plan.changes().getFirst());
@@ -54,11 +54,11 @@ public record RepairPlanner(RepairSituation s) {
      * {@code repair} would allow.
      */
     public List<String> steps() {
-        Optional<MovePlanner> moves = s.record().change().map(change -> new MovePlanner(s, change));
-        ClusterView after = moves.map(MovePlanner::viewAfter).orElse(s.view());
+        Optional<ReplicaSwapPlanner> moves = s.record().change().map(change -> new ReplicaSwapPlanner(s, change));
+        ClusterView after = moves.map(ReplicaSwapPlanner::viewAfter).orElse(s.view());
         RepairPlan plan = allowed(after);
         RepairPlan shown = plan.changes().isEmpty()
-                ? PlacementRepair.plan(after, s.manager().isEmpty())
+                ? PlacementRepairSearch.plan(after, s.manager().isEmpty())
                 : plan;
         return Stream.concat(moves.stream().flatMap(planner -> planner.steps().stream()), shown.steps().stream())
                 .toList();
@@ -67,15 +67,15 @@ public record RepairPlanner(RepairSituation s) {
     private RepairPlan allowed(ClusterView view) {
         return s.mode() == PlacementMode.KEEP
                 ? new RepairPlan(List.of(), false)
-                : PlacementRepair.plan(view, s.mayCopy());
+                : PlacementRepairSearch.plan(view, s.mayCopy());
     }
 
     private RepairDecision withoutStep() {
-        if (!PlacementRepair.isNeeded(s.view())) {
+        if (!PlacementRepairSearch.isNeeded(s.view())) {
             return new RepairDecision.Done(RepairReason.NotNeeded, "The placement needs no repair");
         }
         if (!s.mayCopy()
-                && !PlacementRepair.plan(s.view(), s.manager().isEmpty())
+                && !PlacementRepairSearch.plan(s.view(), s.manager().isEmpty())
                         .changes()
                         .isEmpty()) {
             return new RepairDecision.Done(
@@ -85,8 +85,8 @@ public record RepairPlanner(RepairSituation s) {
         String copies = s.manager()
                 .map(name -> ", and the operator that manages " + name + " decides which shard a pod has")
                 .orElse(", and no replica can change its shard without harm");
-        return RestCheck.disturbance(s)
-                .or(() -> RestCheck.unsettled(s.view()))
+        return ClusterStabilityCheck.disturbance(s)
+                .or(() -> ClusterStabilityCheck.unsettled(s.view()))
                 .filter(why -> s.mode() != PlacementMode.KEEP)
                 .map(RepairPlanner::waitForRest)
                 .orElse(new RepairDecision.Done(
@@ -94,8 +94,9 @@ public record RepairPlanner(RepairSituation s) {
     }
 
     private RepairDecision next(PlacementChange change) {
-        Optional<String> unrest =
-                RestCheck.disturbance(s).or(() -> RestCheck.unsettled(s.view())).or(this::awaitedFailover);
+        Optional<String> unrest = ClusterStabilityCheck.disturbance(s)
+                .or(() -> ClusterStabilityCheck.unsettled(s.view()))
+                .or(this::awaitedFailover);
         if (unrest.isPresent()) {
             return waitForRest(unrest.get());
         }
@@ -111,7 +112,7 @@ public record RepairPlanner(RepairSituation s) {
             case PlacementChange.Failover failover -> failOver(failover, attempt);
             case PlacementChange.Copies copies -> begin(copies, attempt);
         };
-        Duration rest = RestCheck.before(change, s.view());
+        Duration rest = ClusterStabilityCheck.before(change, s.view());
         return decision instanceof RepairDecision.Act && s.rested().compareTo(rest) < 0
                 ? new RepairDecision.Wait(
                         RepairReason.WaitingForRest,
@@ -170,7 +171,7 @@ public record RepairPlanner(RepairSituation s) {
     private RepairDecision begin(PlacementChange.Copies copies, RepairRecord.Attempt attempt) {
         Situation cluster = s.cluster();
         for (PlacementChange.Attachment one : copies.all()) {
-            List<String> lacking = NodeMoves.lacking(cluster, one.node());
+            List<String> lacking = ShardChangeRequirements.lacking(cluster, one.node());
             if (!lacking.isEmpty()) {
                 return denied(lacking, one.node());
             }
@@ -190,7 +191,7 @@ public record RepairPlanner(RepairSituation s) {
             cluster = cluster.with(cluster.view()
                     .afterReplicate(one.node().id(), Optional.of(one.primary().id())));
         }
-        List<Member> pinned = NodeMoves.toPin(copies);
+        List<Member> pinned = ShardChangeRequirements.toPin(copies);
         for (Member node : pinned) {
             if (Decisions.settingsDenied(cluster, node.id())) {
                 return denied(List.of("config|set"), node);
@@ -212,8 +213,8 @@ public record RepairPlanner(RepairSituation s) {
     private RepairRecord.Move move(PlacementChange.Attachment attachment) {
         return new RepairRecord.Move(
                 attachment.node().id(),
-                NodeMoves.slotOf(attachment.primary()),
-                s.view().primaryOf(attachment.node().id()).filter(Member::voter).map(NodeMoves::slotOf));
+                ShardChangeRequirements.slotOf(attachment.primary()),
+                s.view().primaryOf(attachment.node().id()).filter(Member::voter).map(ShardChangeRequirements::slotOf));
     }
 
     private static RepairDecision denied(List<String> commands, Member node) {

@@ -31,7 +31,7 @@ import java.util.stream.Stream;
  * Which replica should take over from this primary?
  *
  * <p>Eligible is a replica of it on an available node that is counted on, and that could serve the shard ({@link TakeoverChecks},
- * {@link Room}, {@link Mismatches}). Among those: in sync first, then one that has room for all keys, then one that has the
+ * {@link Room}, {@link TakeoverMismatches}). Among those: in sync first, then one that has room for all keys, then one that has the
  * users, modules and settings of the primary, then
  * one whose machine is neither cordoned nor asked for, another machine, the same version,
  * another zone, the least lag, and by id so that the answer is always the same. A spare that another maintenance has lent comes last: it
@@ -71,7 +71,7 @@ public final class Candidates {
                         .thenComparing(m -> Room.cannotServe(m, primary).isPresent())
                         .thenComparing(m -> !wished.test(m))
                         .thenComparing(m -> lent.contains(m.id()))
-                        .thenComparing(m -> Mismatches.exist(primary, m))
+                        .thenComparing(m -> TakeoverMismatches.exist(primary, m))
                         .thenComparing(m -> avoided.contains(m.id()))
                         .thenComparing(m -> m.onMachineOf(primary))
                         .thenComparing(m -> !TakeoverChecks.version(m).equals(TakeoverChecks.version(primary)))
@@ -163,7 +163,7 @@ public final class Candidates {
     public static Decision handOver(Situation s, Member from, Member to, UnavailableNodes away, NodeId touched, Reason reason,
             String message) {
         return OutdatedNodeAddresses.correct(s, to)
-                .or(() -> notReady(s.view(), from, to).map(why -> BrokenLink.await(s.view(), to, from, why)))
+                .or(() -> notReady(s.view(), from, to).map(why -> BrokenReplicationLink.await(s.view(), to, from, why)))
                 .or(() -> Membership.correctAddress(s, to))
                 .orElseGet(() -> Decisions.gated(s, s.view().afterHandover(from.id(), to.id()), away, Set.of(touched),
                         new Step.Handover(from.id(), to.id()), reason, message + TakeoverNotes.remarks(from, to)));

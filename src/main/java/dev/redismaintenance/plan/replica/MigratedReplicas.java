@@ -11,8 +11,8 @@ import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Decisions;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Recorded;
-import dev.redismaintenance.plan.RecordedNodes;
 import dev.redismaintenance.plan.Situation;
+import dev.redismaintenance.plan.SnapshotNodeMatcher;
 import dev.redismaintenance.plan.settings.SettingsBack;
 import java.util.Comparator;
 import java.util.List;
@@ -158,7 +158,8 @@ public final class MigratedReplicas {
         // The primary that has received the slots may have failed over since.
         return allowed
                 && recorded.transfers().stream()
-                        .flatMap(t -> s.view().primaryOf(new RecordedNodes(placement, s.view()).id(t.to())).stream())
+                        .flatMap(t ->
+                                s.view().primaryOf(new SnapshotNodeMatcher(placement, s.view()).id(t.to())).stream())
                         .anyMatch(taker -> taker.id().equals(currentPrimary.id()));
     }
 

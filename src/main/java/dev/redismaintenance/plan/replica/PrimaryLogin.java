@@ -1,6 +1,6 @@
 package dev.redismaintenance.plan.replica;
 
-import dev.redismaintenance.cluster.node.Profile;
+import dev.redismaintenance.cluster.node.ServerProfile;
 import dev.redismaintenance.cluster.node.Setting;
 import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.plan.CliCommand;
@@ -35,7 +35,7 @@ final class PrimaryLogin {
         return node.setting(Setting.PRIMARY_USER)
                 .filter(user -> !user.isEmpty())
                 .filter(user -> primary.profile()
-                        .flatMap(Profile::users)
+                        .flatMap(ServerProfile::users)
                         .filter(users -> !users.contains(user))
                         .isPresent())
                 .map(user -> "cannot replicate " + primary.name() + ", which lacks the user in its " + prefix(node)
@@ -86,7 +86,7 @@ final class PrimaryLogin {
     }
 
     private static boolean hasAuth(Member m) {
-        return m.profile().filter(Profile::hasPrimaryAuth).isPresent();
+        return m.profile().filter(ServerProfile::hasPrimaryAuth).isPresent();
     }
 
     /**

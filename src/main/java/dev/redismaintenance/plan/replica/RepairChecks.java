@@ -3,7 +3,7 @@ package dev.redismaintenance.plan.replica;
 import dev.redismaintenance.cluster.node.Setting;
 import dev.redismaintenance.cluster.slots.KeyLoss;
 import dev.redismaintenance.cluster.view.Member;
-import dev.redismaintenance.gate.Backlog;
+import dev.redismaintenance.gate.ReplicationBacklogCheck;
 import dev.redismaintenance.gate.Room;
 import java.util.Optional;
 
@@ -26,7 +26,9 @@ public final class RepairChecks {
 
     private static Optional<String> againstServing(Member node, Member owner) {
         return TakeoverChecks.cannotBePromoted(node, owner, KeyLoss.NONE)
-                .or(() -> Mismatches.of(owner, node).map(Mismatch::text).findFirst())
+                .or(() -> TakeoverMismatches.of(owner, node)
+                        .map(TakeoverMismatch::text)
+                        .findFirst())
                 .or(() -> Optional.of("runs " + TakeoverChecks.version(node) + ", so update " + owner.name() + " first")
                         .filter(text -> !TakeoverChecks.alwaysReplicates(owner, node)));
     }
@@ -46,7 +48,7 @@ public final class RepairChecks {
                 && againstServing(node, primary).isEmpty()
                 && PrimaryLogin.doubt(node, primary).isEmpty()
                 && Room.cannotFork(primary).isEmpty()
-                && Backlog.doesNotFit(primary, KeyLoss.NONE).isEmpty();
+                && ReplicationBacklogCheck.doesNotFit(primary, KeyLoss.NONE).isEmpty();
     }
 
     /** A primary without slots may have keys or function libraries that the copy would delete. */

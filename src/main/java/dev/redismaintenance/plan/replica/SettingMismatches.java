@@ -25,28 +25,29 @@ final class SettingMismatches {
         this.to = taker;
     }
 
-    Stream<Mismatch> all() {
-        Stream<Optional<Mismatch>> single = Stream.of(
+    Stream<TakeoverMismatch> all() {
+        Stream<Optional<TakeoverMismatch>> single = Stream.of(
                 maxClients(),
                 databases(),
                 persistence(),
                 differs(Setting.KEYSPACE_EVENTS, SettingMismatches::lacksEvents),
                 differs(Setting.MAXMEMORY_POLICY, (theirs, own) -> to.memory().limit() > 0),
                 outputBuffers());
-        Stream<Optional<Mismatch>> limits =
+        Stream<Optional<TakeoverMismatch>> limits =
                 Setting.CLIENT_LIMITS.stream().map(name -> differs(name, SettingMismatches::isLower));
-        Stream<Optional<Mismatch>> others = Setting.NOTICED.stream().map(name -> differs(name, (theirs, own) -> true));
+        Stream<Optional<TakeoverMismatch>> others =
+                Setting.NOTICED.stream().map(name -> differs(name, (theirs, own) -> true));
         return Stream.of(single, limits, others).flatMap(some -> some).flatMap(Optional::stream);
     }
 
     /** The message omits the number of connections, because that number would change the status at each observation. */
-    private Optional<Mismatch> maxClients() {
+    private Optional<TakeoverMismatch> maxClients() {
         boolean tooFew = isBelow(Setting.MAX_CLIENTS, from.profile().connections());
         return differs(Setting.MAX_CLIENTS, SettingMismatches::isLower)
                 .map(m -> m.breakingIf(tooFew, "and " + source + " has more connections than that: raise it"));
     }
 
-    private Optional<Mismatch> databases() {
+    private Optional<TakeoverMismatch> databases() {
         int inUse = from.profile().databasesInUse();
         boolean tooFew = isBelow(Setting.CLUSTER_DATABASES, inUse);
         String fix = "and " + source + " has keys in database " + (inUse - 1) + ": restart it with the same number";
@@ -57,7 +58,7 @@ final class SettingMismatches {
         return to.setting(name).filter(own -> limit(own) < needed).isPresent();
     }
 
-    private Optional<Mismatch> persistence() {
+    private Optional<TakeoverMismatch> persistence() {
         if (appends(to)) {
             return differs(
                     Setting.APPEND_FSYNC,
@@ -67,7 +68,7 @@ final class SettingMismatches {
         boolean savesNothing = to.setting(Setting.SAVE).filter(String::isEmpty).isPresent();
         return differs(Setting.APPEND_ONLY, (theirs, own) -> true)
                 .or(() -> differs(Setting.SAVE, (theirs, own) -> savesNothing))
-                .map(m -> Mismatch.of(
+                .map(m -> TakeoverMismatch.of(
                         m.subject(),
                         m.text() + ", so a crash loses " + (savesNothing ? "all its keys" : "more writes")));
     }
@@ -80,7 +81,7 @@ final class SettingMismatches {
      * Compares the output buffer limits without the class for replicas. That class does not concern clients, and some
      * servers call it "slave" and others "replica".
      */
-    private Optional<Mismatch> outputBuffers() {
+    private Optional<TakeoverMismatch> outputBuffers() {
         String ofReplicas = "(slave|replica)( \\d+){3} ?";
         return differs(
                 Setting.OUTPUT_BUFFER_LIMIT,
@@ -93,11 +94,11 @@ final class SettingMismatches {
      * @param matters receives the value of the source and the different value of the taker, and tells whether the
      *     difference matters
      */
-    private Optional<Mismatch> differs(String name, BiPredicate<String, String> matters) {
+    private Optional<TakeoverMismatch> differs(String name, BiPredicate<String, String> matters) {
         return from.setting(name)
                 .flatMap(theirs -> to.setting(name)
                         .filter(own -> !own.equals(theirs) && matters.test(theirs, own))
-                        .map(own -> Mismatch.of(
+                        .map(own -> TakeoverMismatch.of(
                                 name,
                                 "has " + name + " " + shown(own) + " where " + source + " has " + shown(theirs))));
     }

@@ -2,7 +2,7 @@ package dev.redismaintenance.plan.replica;
 
 import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.node.OptionalPermission;
-import dev.redismaintenance.cluster.node.Profile;
+import dev.redismaintenance.cluster.node.ServerProfile;
 import dev.redismaintenance.cluster.node.Setting;
 import dev.redismaintenance.cluster.view.Member;
 import java.util.List;
@@ -26,11 +26,11 @@ final class SpareLibraries {
 
     /** Returns why the spare would lose a library, with the fix, as a clause that follows its name. */
     static Optional<String> atRisk(Member spare, Member primary) {
-        Profile own = spare.profile().orElseThrow();
+        ServerProfile own = spare.profile().orElseThrow();
         if (spare.role() != Role.PRIMARY || !own.hasLibraries()) {
             return Optional.empty();
         }
-        Optional<Map<String, String>> ofShard = primary.profile().flatMap(Profile::libraries);
+        Optional<Map<String, String>> ofShard = primary.profile().flatMap(ServerProfile::libraries);
         if (own.libraries().isEmpty() || ofShard.isEmpty() || own.denied().contains(OptionalPermission.FUNCTION_LOAD)) {
             return Optional.of("would lose its function libraries as a replica: grant +"
                     + OptionalPermission.FUNCTION_LIST.right() + " +" + OptionalPermission.FUNCTION_LOAD.right()
@@ -42,7 +42,8 @@ final class SpareLibraries {
                 .toList();
         if (!unique.isEmpty()) {
             return Optional.of("has function libraries that " + primary.name() + " lacks or has with other code ("
-                    + Mismatches.some(unique) + "), and would lose them as a replica: load them on " + primary.name()
+                    + TakeoverMismatches.some(unique) + "), and would lose them as a replica: load them on "
+                    + primary.name()
                     + ", or delete them");
         }
         // min-replicas-to-write would refuse FUNCTION LOAD, because that is a write and an empty primary has no

@@ -2,19 +2,19 @@ package dev.redismaintenance.plan.replica;
 
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.Role;
-import dev.redismaintenance.cluster.node.Profile;
+import dev.redismaintenance.cluster.node.ServerProfile;
 import dev.redismaintenance.cluster.node.Setting;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.slots.KeyLoss;
 import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.Loan;
 import dev.redismaintenance.cluster.view.Member;
-import dev.redismaintenance.gate.Backlog;
+import dev.redismaintenance.gate.ReplicationBacklogCheck;
 import dev.redismaintenance.gate.Peer;
 import dev.redismaintenance.gate.Room;
 import dev.redismaintenance.plan.AutomaticRequest;
 import dev.redismaintenance.plan.Recorded;
-import dev.redismaintenance.plan.RecordedNodes;
+import dev.redismaintenance.plan.SnapshotNodeMatcher;
 import dev.redismaintenance.plan.Situation;
 import java.util.Comparator;
 import java.util.List;
@@ -30,7 +30,7 @@ import java.util.stream.Collectors;
  * replicas to leave their shards ({@code cluster-allow-replica-migration}). It can serve the shard,
  * and the primary could follow it ({@link TakeoverChecks}). It has room for the shard, and the primary has room to fork for the copy; so has the
  * primary to which it returns ({@link Room}). What another maintenance has lent is not lent again: it goes home when that one ends.
- * It loses no function library by the copy ({@link SpareLibraries}), and lacks nothing that the shard needs ({@link Mismatches}).
+ * It loses no function library by the copy ({@link SpareLibraries}), and lacks nothing that the shard needs ({@link TakeoverMismatches}).
  * Those without any mismatch first, then empty primaries, then one whose machine is neither cordoned nor asked for, another machine
  * than the primary's, another zone, then by id.
  */
@@ -62,13 +62,13 @@ final class Spares {
         this.avoided = s.avoided();
         this.overdue = s.automatic().map(AutomaticRequest::overdue).orElse(Set.of());
         this.recorded = s.recorded();
-        this.added = recorded.map(r -> new RecordedNodes(r.placement(), view).added()).orElse(Set.of());
+        this.added = recorded.map(r -> new SnapshotNodeMatcher(r.placement(), view).added()).orElse(Set.of());
     }
 
     /** The spare, as the loan to be recorded. */
     Optional<Loan> best() {
         return view.all().stream().filter(this::fits)
-                .min(Comparator.comparing((Member m) -> Mismatches.exist(primary, m))
+                .min(Comparator.comparing((Member m) -> TakeoverMismatches.exist(primary, m))
                         .thenComparing(m -> m.role() == Role.REPLICA)
                         .thenComparing(m -> avoided.contains(m.id()))
                         .thenComparing(m -> m.onMachineOf(primary))
@@ -106,23 +106,23 @@ final class Spares {
 
     /** A server cannot load a copy with keys of a module that it lacks, and no command tells whether there are such keys. */
     private Optional<String> objection(Member m) {
-        if (m.profile().filter(Profile::hasKnownPermissions).isEmpty()) {
+        if (m.profile().filter(ServerProfile::hasKnownPermissions).isEmpty()) {
             return Optional.of("is not borrowed, because the Redis user may lack the commands for its return: grant +acl|dryrun");
         }
         Set<String> modules = primary.profile().flatMap(own -> m.profile().map(own::modulesMissingOn)).orElse(Set.of());
         if (!modules.isEmpty()) {
-            return Optional.of("lacks " + Mismatches.named("module", modules) + " of " + primary.name() + ": load what is missing");
+            return Optional.of("lacks " + TakeoverMismatches.named("module", modules) + " of " + primary.name() + ": load what is missing");
         }
         return SpareLibraries.atRisk(m, primary).or(() -> PrimaryLogin.doubt(m, primary)).or(() -> obstacle(m));
     }
 
     private Optional<String> obstacle(Member m) {
-        return takesOver ? Mismatches.obstacle(primary, m) : Optional.empty();
+        return takesOver ? TakeoverMismatches.obstacle(primary, m) : Optional.empty();
     }
 
     private boolean isFree(Member m) {
         if (!m.available() || gone.contains(m.id()) || lent.contains(m.id()) || m.id().equals(primary.id()) || m.replicaOf(primary.id())
-                || Room.cannotFork(primary).isPresent() || Backlog.doesNotFit(primary, keyLoss).isPresent() || !able(m)) {
+                || Room.cannotFork(primary).isPresent() || ReplicationBacklogCheck.doesNotFit(primary, keyLoss).isPresent() || !able(m)) {
             return false;
         }
         return m.role() == Role.PRIMARY ? empty(m) && !rejoining.contains(m.id())

@@ -34,7 +34,7 @@ public final class TakeoverChecks {
         return cannotWrite(replica)
                 .map(why -> why + ": " + replica.writeRepair())
                 .or(() -> Room.cannotServe(replica, primary, allowed))
-                .or(() -> Mismatches.obstacle(primary, replica));
+                .or(() -> TakeoverMismatches.obstacle(primary, replica));
     }
 
     private static boolean hasNoFailover(Member m) {
@@ -78,7 +78,7 @@ public final class TakeoverChecks {
         }
         return cannotWrite(taker)
                 .map(why -> why + ": " + taker.writeRepair())
-                .or(() -> Mismatches.obstacle(giver, taker))
+                .or(() -> TakeoverMismatches.obstacle(giver, taker))
                 .or(() -> allowOneWay || readsSlotsOf(giver, taker)
                         ? Optional.empty()
                         : Optional.of("runs " + version(taker) + ", and " + giver.name() + " with " + version(giver)

@@ -2,7 +2,7 @@ package dev.redismaintenance.plan.replica;
 
 import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.node.OptionalPermission;
-import dev.redismaintenance.cluster.node.Profile;
+import dev.redismaintenance.cluster.node.ServerProfile;
 import dev.redismaintenance.cluster.slots.Transfer;
 import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.Member;
@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Describes the {@link Mismatches} between a primary and the nodes that take over from it. The sentences do not depend
+ * Describes the {@link TakeoverMismatches} between a primary and the nodes that take over from it. The sentences do not depend
  * on what clients do, so the status stays the same while clients connect and disconnect.
  */
 public final class TakeoverNotes {
@@ -74,15 +74,15 @@ public final class TakeoverNotes {
         if (!source.reachable() || !taker.reachable()) {
             return Stream.empty();
         }
-        Profile from = source.profile().orElseThrow();
-        Profile to = taker.profile().orElseThrow();
+        ServerProfile from = source.profile().orElseThrow();
+        ServerProfile to = taker.profile().orElseThrow();
         Stream<String> lacking = Stream.of(
                         lacks("user", from.usersMissingOn(to), source, OptionalPermission.CLIENT_LIST),
                         lacks("module", from.modulesMissingOn(to), source, OptionalPermission.COMMAND_LIST))
                 .flatMap(Optional::stream);
         Stream<String> settings = new SettingMismatches(source, taker.report().orElseThrow())
                 .all()
-                .map(Mismatch::difference);
+                .map(TakeoverMismatch::difference);
         Stream<String> ofTaker = Stream.concat(lacking, settings).map(text -> taker.name() + " " + text);
         Stream<Note> differences =
                 Stream.concat(login(source, taker).stream(), ofTaker).map(text -> new Note(true, text));
@@ -103,7 +103,7 @@ public final class TakeoverNotes {
 
     private static Optional<String> lacks(String kind, Set<String> names, Member source, OptionalPermission toCheck) {
         boolean unchecked = source.profile().orElseThrow().denied().contains(toCheck);
-        return Optional.of("lacks " + Mismatches.named(kind, names) + " of " + source.name()
+        return Optional.of("lacks " + TakeoverMismatches.named(kind, names) + " of " + source.name()
                         + (unchecked
                                 ? " (grant +" + toCheck.right() + ", and the operator checks whether clients need that)"
                                 : ""))

@@ -9,7 +9,7 @@ import dev.redismaintenance.cluster.slots.SlotJob;
 import dev.redismaintenance.cluster.slots.Transfer;
 import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.cluster.view.Placement;
-import dev.redismaintenance.gate.Moment;
+import dev.redismaintenance.gate.GatePhase;
 import dev.redismaintenance.gate.Room;
 import dev.redismaintenance.gate.Verdict;
 import dev.redismaintenance.plan.Decision;
@@ -20,7 +20,7 @@ import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.SlotPlan;
 import dev.redismaintenance.plan.Step;
 import dev.redismaintenance.plan.replica.Candidates;
-import dev.redismaintenance.plan.replica.Mismatches;
+import dev.redismaintenance.plan.replica.TakeoverMismatches;
 import dev.redismaintenance.plan.replica.TakeoverChecks;
 import dev.redismaintenance.plan.replica.TakeoverNotes;
 import dev.redismaintenance.plan.settings.MoveSetting;
@@ -170,12 +170,12 @@ public final class SlotsBack {
         Member node = s.target().orElseThrow();
         return s.view().ownersOf(missing).stream().flatMap(giver -> obstacle(giver, node).stream()).findFirst()
                 .map(why -> node.name() + " " + why)
-                .or(() -> node.role() == Role.REPLICA && standIn(node).isEmpty() ? FunctionsBack.wouldBeLost(node) : Optional.empty())
+                .or(() -> node.role() == Role.REPLICA && standIn(node).isEmpty() ? FunctionLibraryRestorer.wouldBeLost(node) : Optional.empty())
                 .map(why -> Decisions.refuse(Reason.CannotRestore, why + ". Fix this, or set skipShardsRestore: true"));
     }
 
     private Optional<String> obstacle(Member giver, Member node) {
-        return hasOnlyOurs(giver) ? Mismatches.obstacle(giver, node) : Mismatches.obstacleBesideOwnSlots(s.view(), giver, node);
+        return hasOnlyOurs(giver) ? TakeoverMismatches.obstacle(giver, node) : TakeoverMismatches.obstacleBesideOwnSlots(s.view(), giver, node);
     }
 
     private boolean hasOnlyOurs(Member primary) {
@@ -275,7 +275,7 @@ public final class SlotsBack {
 
     private Optional<Decision> blocked(SlotRanges missing) {
         List<Verdict> verdicts = Decisions.askForSlots(s, plan(transfers(missing)), s.awayWithoutTarget(), Set.of(placement.node()));
-        return Decisions.blocked(Moment.STEP, verdicts, Reason.GateRefused);
+        return Decisions.blocked(GatePhase.STEP, verdicts, Reason.GateRefused);
     }
 
     private SlotPlan plan(List<Transfer> transfers) {

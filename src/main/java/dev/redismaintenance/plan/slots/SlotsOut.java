@@ -14,7 +14,7 @@ import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.cluster.view.Placement;
 import dev.redismaintenance.gate.GateName;
-import dev.redismaintenance.gate.Moment;
+import dev.redismaintenance.gate.GatePhase;
 import dev.redismaintenance.gate.Room;
 import dev.redismaintenance.gate.UnavailableNodes;
 import dev.redismaintenance.gate.Verdict;
@@ -26,7 +26,7 @@ import dev.redismaintenance.plan.Recorded;
 import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.SlotPlan;
 import dev.redismaintenance.plan.Step;
-import dev.redismaintenance.plan.replica.Mismatches;
+import dev.redismaintenance.plan.replica.TakeoverMismatches;
 import dev.redismaintenance.plan.replica.TakeoverChecks;
 import dev.redismaintenance.plan.replica.TakeoverNotes;
 import dev.redismaintenance.plan.settings.MoveSetting;
@@ -84,7 +84,7 @@ public final class SlotsOut {
     public Optional<Decision> admit(UnavailableNodes away) {
         // what would refuse anyway does so before the servers are troubled with counting
         List<Verdict> before = Decisions.ask(s, emptied(), away, departure.touched());
-        Optional<Decision> uncounted = Decisions.blocked(Moment.SLOT_PLANNING, before, Reason.GateRefused).or(this::nobodyAble)
+        Optional<Decision> uncounted = Decisions.blocked(GatePhase.SLOT_PLANNING, before, Reason.GateRefused).or(this::nobodyAble)
                 .or(() -> permissionsMissing(away)).or(this::count).or(this::librariesMissing);
         if (uncounted.isPresent()) {
             return uncounted;
@@ -102,7 +102,7 @@ public final class SlotsOut {
         }
         List<Verdict> verdicts = Decisions.askForSlots(s, SlotPlan.of(List.of(), Map.of()), away, departure.touched()).stream()
                 .filter(verdict -> verdict.gate() == GateName.CommandsPermitted).toList();
-        return Decisions.blocked(Moment.STEP, verdicts, Reason.GateRefused);
+        return Decisions.blocked(GatePhase.STEP, verdicts, Reason.GateRefused);
     }
 
     /** The cluster when the node has no slots any more, wherever they are: it has one voter less. */
@@ -131,7 +131,7 @@ public final class SlotsOut {
 
     /** Slots without a place are the reason why the node would be left with a copy. */
     private static Optional<Decision> blocked(SlotPlan plan, List<Verdict> verdicts) {
-        return Decisions.blocked(plan.unplacedSlots().isEmpty() ? Moment.STEP : Moment.SLOT_PLANNING, verdicts, Reason.GateRefused);
+        return Decisions.blocked(plan.unplacedSlots().isEmpty() ? GatePhase.STEP : GatePhase.SLOT_PLANNING, verdicts, Reason.GateRefused);
     }
 
     private Optional<Decision> count() {
@@ -235,7 +235,7 @@ public final class SlotsOut {
 
     /**
      * Those on machines that are cordoned, or asked for, take only what has no other place, or was told to go there before. Keys are lost
-     * only where they would have no place there either. Of the others, those without {@link Mismatches} take first.
+     * only where they would have no place there either. Of the others, those without {@link TakeoverMismatches} take first.
      */
     private SlotPlan plan(SlotRanges slots) {
         List<Transfer> told = s.recorded().filter(Recorded::thisActivation).map(Recorded::transfers).orElse(List.of());
@@ -247,7 +247,7 @@ public final class SlotsOut {
         // an empty node may be one of a scale-up, which a job is about to give slots or a primary
         s.view().all().stream().filter(m -> s.forUpdate() && !m.voter()).forEach(m -> lastChoice.add(m.id()));
         Set<NodeId> laterChoice = new TreeSet<>(lastChoice);
-        s.view().all().stream().filter(m -> Mismatches.exist(target, m)).forEach(m -> laterChoice.add(m.id()));
+        s.view().all().stream().filter(m -> TakeoverMismatches.exist(target, m)).forEach(m -> laterChoice.add(m.id()));
         Inventory inventory = s.slots().counted().get(target.id());
         for (Set<NodeId> without : Stream.of(laterChoice, lastChoice).distinct().toList()) {
             told.forEach(t -> without.remove(t.to()));
@@ -345,7 +345,7 @@ public final class SlotsOut {
     private List<Verdict> othersTurnIsOver(List<Verdict> verdicts) {
         SlotRanges ours = s.ours();
         boolean open = s.view().openSlots().stream().anyMatch(o -> o.source().equals(target.id()) && ours.contains(o.slot()));
-        return open ? Moment.OWN_SLOTS_OPEN.heard(verdicts) : verdicts;
+        return open ? GatePhase.OWN_SLOTS_OPEN.heard(verdicts) : verdicts;
     }
 
     /** The slot that goes last: the one with the fewest bytes, none when it is the only one. */

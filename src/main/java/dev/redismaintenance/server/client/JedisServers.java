@@ -6,7 +6,7 @@ import dev.redismaintenance.cluster.SlotRanges;
 import dev.redismaintenance.cluster.client.ClientConnection;
 import dev.redismaintenance.cluster.node.NodeReport;
 import dev.redismaintenance.cluster.node.NodeRow;
-import dev.redismaintenance.cluster.node.Usage;
+import dev.redismaintenance.cluster.node.UserAndModuleUsage;
 import dev.redismaintenance.cluster.slots.SlotJob;
 import dev.redismaintenance.server.ClientFilter;
 import dev.redismaintenance.server.Denied;
@@ -14,10 +14,10 @@ import dev.redismaintenance.server.Endpoint;
 import dev.redismaintenance.server.ServerException;
 import dev.redismaintenance.server.ServerException.Kind;
 import dev.redismaintenance.server.Servers;
-import dev.redismaintenance.server.keybykey.ForeignKeys;
+import dev.redismaintenance.server.keybykey.UnownedSlotKeys;
 import dev.redismaintenance.server.reply.Command;
 import dev.redismaintenance.server.reply.NeededCommand;
-import dev.redismaintenance.server.reply.ProfileQuestions;
+import dev.redismaintenance.server.reply.ProfileCommands;
 import dev.redismaintenance.server.reply.Refusals;
 import dev.redismaintenance.server.reply.Reply;
 import dev.redismaintenance.server.reply.ReportQuestions;
@@ -66,8 +66,8 @@ public final class JedisServers implements Servers {
 
     @Override
     public NodeReport report(Endpoint server) throws ServerException {
-        List<Reply> replies = exchange.read(server, ProfileQuestions.first(server.settings().user().orElse("default")),
-                first -> new ProfileQuestions(first).second());
+        List<Reply> replies = exchange.read(server, ProfileCommands.first(server.settings().user().orElse("default")),
+                first -> new ProfileCommands(first).second());
         if (ReportQuestions.ofSentinel(replies)) {
             throw new ServerException(Kind.Sentinel, server + " is a sentinel, which has no data to move: name the pod of a server in "
                     + "cluster mode. Servers that a sentinel manages are not in that mode: fail them over with SENTINEL FAILOVER");
@@ -87,7 +87,7 @@ public final class JedisServers implements Servers {
             }
         }
         try {
-            return ReportQuestions.report(replies, exchange.nodesParser()).with(new ProfileQuestions(replies).profile());
+            return ReportQuestions.report(replies, exchange.nodesParser()).with(new ProfileCommands(replies).profile());
         } catch (IllegalArgumentException e) {
             throw ServerException.unreadable(server, e);
         }
@@ -164,7 +164,7 @@ public final class JedisServers implements Servers {
     }
 
     @Override
-    public Usage usage(Endpoint server, Usage asked) throws ServerException {
+    public UserAndModuleUsage usage(Endpoint server, UserAndModuleUsage asked) throws ServerException {
         try (Line line = exchange.open(server)) {
             return UserAndModuleReader.read(line, asked);
         }
@@ -248,7 +248,7 @@ public final class JedisServers implements Servers {
     @Override
     public long keysInUnownedSlot(Endpoint server, int slot) throws ServerException {
         try (Line line = exchange.open(server)) {
-            return ForeignKeys.at(line).count(SlotRanges.of(slot, slot)).getOrDefault(slot, 0L);
+            return UnownedSlotKeys.at(line).count(SlotRanges.of(slot, slot)).getOrDefault(slot, 0L);
         }
     }
 

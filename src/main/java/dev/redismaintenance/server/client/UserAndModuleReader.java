@@ -1,6 +1,6 @@
 package dev.redismaintenance.server.client;
 
-import dev.redismaintenance.cluster.node.Usage;
+import dev.redismaintenance.cluster.node.UserAndModuleUsage;
 import dev.redismaintenance.server.ServerException;
 import dev.redismaintenance.server.reply.InfoText;
 import dev.redismaintenance.server.wire.Answers;
@@ -23,8 +23,8 @@ final class UserAndModuleReader {
 
     private UserAndModuleReader() {}
 
-    static Usage read(Line line, Usage asked) throws ServerException {
-        return new Usage(
+    static UserAndModuleUsage read(Line line, UserAndModuleUsage asked) throws ServerException {
+        return new UserAndModuleUsage(
                 asked.users().isEmpty() ? Set.of() : connected(line, asked.users()),
                 asked.modules().isEmpty() ? Set.of() : called(line, asked.modules()));
     }

@@ -33,7 +33,7 @@ import java.util.Optional;
  * closed.</li>
  * <li>Where the target has no room for all of them and the order allows it, their keys are deleted ({@link KeyDropper}) and the slots go
  * empty: filled to the brim, a target that evicts nothing would refuse what clients write.</li>
- * <li>Stopped, no room, a target that lacks {@link Libraries} of the source, or {@link TargetReplicas} that stay behind: the open group is
+ * <li>Stopped, no room, a target that lacks {@link Libraries} of the source, or {@link TargetReplicationWait} that stay behind: the open group is
  * finished, no other is opened.</li>
  * <li>When all have arrived, {@link StrayCopies} are deleted.</li>
  * </ol>
@@ -67,7 +67,7 @@ public final class KeyByKeyMove {
         try (Fan source = Fan.open(exchange, order.source(), sourceAnswers(order));
                 Fan target = Fan.open(exchange, order.target(), exchange.readTimeout().plus(SOURCE_ANSWERS));
                 Witnesses witnesses = new Witnesses(order.witnesses(), order.transfer().to(), exchange);
-                TargetReplicas replicas = new TargetReplicas(target, order, listener, exchange)) {
+                TargetReplicationWait replicas = new TargetReplicationWait(target, order, listener, exchange)) {
             new Going(order, listener, source, target, witnesses).go(replicas);
         }
     }
@@ -93,7 +93,7 @@ public final class KeyByKeyMove {
             this.witnesses = witnesses;
         }
 
-        void go(TargetReplicas replicas) throws ServerException {
+        void go(TargetReplicationWait replicas) throws ServerException {
             HalfWay start = HalfWay.between(order.transfer(), source.first(), target.first());
             SlotStates states = new SlotStates(source, target, order.transfer());
             states.tellSource(start.untold());

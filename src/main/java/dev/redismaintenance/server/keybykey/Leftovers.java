@@ -35,7 +35,7 @@ final class Leftovers {
         this.target = target;
         this.databases = Databases.of(target);
         this.from = from;
-        this.found = SlotRanges.of(ForeignKeys.at(target).count(fresh).keySet());
+        this.found = SlotRanges.of(UnownedSlotKeys.at(target).count(fresh).keySet());
     }
 
     /** Leaves those of the slots that had some IMPORTING. */

@@ -43,7 +43,7 @@ final class StrayCopies {
     void clear(List<Fan> others) throws ServerException {
         List<Line> found = new ArrayList<>();
         for (Fan other : others) {
-            if (other.keepsKeysOfOthers() && !ForeignKeys.at(other.first()).count(transfer.slots()).isEmpty()) {
+            if (other.keepsKeysOfOthers() && !UnownedSlotKeys.at(other.first()).count(transfer.slots()).isEmpty()) {
                 found.add(other.first());
             }
         }
@@ -55,7 +55,7 @@ final class StrayCopies {
             arrived = arrived.common(arrived(other.first()));
         }
         for (Line node : found) {
-            ForeignKeys keys = ForeignKeys.at(node);
+            UnownedSlotKeys keys = UnownedSlotKeys.at(node);
             for (int slot : keys.count(arrived).keySet()) {
                 clear(node, slot, keys.keys(slot));
             }

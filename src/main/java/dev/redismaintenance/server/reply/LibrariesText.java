@@ -1,6 +1,6 @@
 package dev.redismaintenance.server.reply;
 
-import dev.redismaintenance.cluster.node.Profile;
+import dev.redismaintenance.cluster.node.ServerProfile;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
@@ -25,7 +25,7 @@ public final class LibrariesText {
             String digest = field(library, "library_code")
                     .map(code -> UUID.nameUUIDFromBytes(code.getBytes(StandardCharsets.UTF_8))
                             .toString())
-                    .orElse(Profile.CODE_NOT_READ);
+                    .orElse(ServerProfile.CODE_NOT_READ);
             field(library, "library_name").ifPresent(name -> digests.put(name, digest));
         }
         return Optional.of(digests);

@@ -25,13 +25,13 @@ import redis.clients.jedis.exceptions.JedisDataException;
  * answers here; only what kept the answers from coming is thrown. Jedis is told to send nothing of its own, so that an account
  * with no more than the commands themselves will do.
  *
- * <p>Keep an instance: it remembers the {@link AuthAttemptOrder} and parsed lines, also for the {@link Line}s that it opens.
+ * <p>Keep an instance: it remembers the {@link PasswordVariantOrder} and parsed lines, also for the {@link Line}s that it opens.
  */
 public final class Exchange {
     private final Duration connectTimeout;
     private final Duration readTimeout;
     private final IdleConnections idle;
-    private final AuthAttemptOrder accepted = new AuthAttemptOrder();
+    private final PasswordVariantOrder accepted = new PasswordVariantOrder();
     private final TlsContexts contexts = new TlsContexts();
     private final ClusterNodesText nodesParser = new ClusterNodesText();
 

@@ -44,7 +44,7 @@ class RetryingInformerIT {
     private final WriteCounter requests = new WriteCounter();
     private final ScheduledExecutorService executor = Executors.newSingleThreadScheduledExecutor();
     private final List<RetryingInformer<?>> started = new ArrayList<>();
-    private final ReducedCache<Pod, Boolean> pods = cache(Pod::new);
+    private final CompactInformerStore<Pod, Boolean> pods = cache(Pod::new);
     private final ConditionFactory patiently = Awaitility.await().atMost(Duration.ofSeconds(60));
     private Wire wire;
     private KubernetesClient client;
@@ -73,15 +73,15 @@ class RetryingInformerIT {
         ground.close();
     }
 
-    private static <T extends HasMetadata> ReducedCache<T, Boolean> cache(Supplier<T> blank) {
-        return new ReducedCache<>(blank, object -> Optional.of(true), change -> {});
+    private static <T extends HasMetadata> CompactInformerStore<T, Boolean> cache(Supplier<T> blank) {
+        return new CompactInformerStore<>(blank, object -> Optional.of(true), change -> {});
     }
 
     private <T extends HasMetadata> RetryingInformer<T> start(
             String resource,
             boolean optional,
             FilterWatchListDeletable<T, ?, ?> source,
-            ReducedCache<T, ?> cache,
+            CompactInformerStore<T, ?> cache,
             RetryingInformer.Timing timing) {
         InformerState initial = new InformerState(resource, Optional.of(ground.namespace), optional, Phase.CONNECTING);
         RetryingInformer<T> informer = new RetryingInformer<>(initial, source, cache, executor, timing);

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.redismaintenance.api.ConnectionSpec;
-import dev.redismaintenance.kubernetes.PodHints;
-import dev.redismaintenance.kubernetes.PodHints.Login;
+import dev.redismaintenance.kubernetes.PodFailureHints;
+import dev.redismaintenance.kubernetes.PodFailureHints.Login;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Trouble;
 import dev.redismaintenance.server.ServerException;
@@ -34,17 +34,17 @@ class ConnectionDiagnosisTest {
                 Optional.empty());
     }
 
-    private static Trouble of(Kind kind, PodHints hints) throws InvalidConnection {
+    private static Trouble of(Kind kind, PodFailureHints hints) throws InvalidConnection {
         return ConnectionDiagnosis.of(
                 new ServerException(kind, "10.0.0.1:6379 is strange"), choice("{port: 6379}"), hints);
     }
 
-    private static PodHints failing(String why) {
-        return new PodHints(Optional.of(why), Optional.empty(), Optional.empty(), Optional.empty());
+    private static PodFailureHints failing(String why) {
+        return new PodFailureHints(Optional.of(why), Optional.empty(), Optional.empty(), Optional.empty());
     }
 
-    private static PodHints password(Login login) {
-        return new PodHints(Optional.empty(), Optional.empty(), Optional.of(login), Optional.empty());
+    private static PodFailureHints password(Login login) {
+        return new PodFailureHints(Optional.empty(), Optional.empty(), Optional.of(login), Optional.empty());
     }
 
     @ParameterizedTest
@@ -63,8 +63,8 @@ class ConnectionDiagnosisTest {
         "SettingsInvalid, ConnectionSettingsInvalid"
     })
     void each_trouble_has_its_reason(Kind kind, Reason reason) throws InvalidConnection {
-        assertEquals(reason, of(kind, PodHints.NONE).reason());
-        assertTrue(of(kind, PodHints.NONE).message().startsWith("10.0.0.1:6379 is strange"));
+        assertEquals(reason, of(kind, PodFailureHints.NONE).reason());
+        assertTrue(of(kind, PodFailureHints.NONE).message().startsWith("10.0.0.1:6379 is strange"));
     }
 
     @Test
@@ -81,7 +81,8 @@ class ConnectionDiagnosisTest {
                 new Trouble(Reason.PodNotRunning, "pod cache-1 is not running: no room"),
                 ConnectionDiagnosis.notRunning(
                         "cache-1",
-                        new PodHints(Optional.empty(), Optional.of("no room"), Optional.empty(), Optional.empty())));
+                        new PodFailureHints(
+                                Optional.empty(), Optional.of("no room"), Optional.empty(), Optional.empty())));
     }
 
     @Test
@@ -90,7 +91,7 @@ class ConnectionDiagnosisTest {
                 Kind.Unreachable,
                 "10.0.0.1:6379 cannot be reached: Connection reset by peer",
                 new SocketException("Connection reset by peer"));
-        String unknown = ConnectionDiagnosis.of(reset, choice("{port: 6379}"), PodHints.NONE)
+        String unknown = ConnectionDiagnosis.of(reset, choice("{port: 6379}"), PodFailureHints.NONE)
                 .message();
         assertTrue(
                 unknown.contains(
@@ -98,13 +99,13 @@ class ConnectionDiagnosisTest {
                                 + "to the mesh, or exclude port 6379 from it"),
                 unknown);
         assertFalse(unknown.contains("tried to connect"), unknown);
-        PodHints member =
-                new PodHints(Optional.empty(), Optional.empty(), Optional.empty(), Optional.of("istio-proxy"));
+        PodFailureHints member =
+                new PodFailureHints(Optional.empty(), Optional.empty(), Optional.empty(), Optional.of("istio-proxy"));
         assertTrue(ConnectionDiagnosis.of(reset, choice("{port: 6379}"), member)
                 .message()
                 .contains("belongs to a service mesh (container istio-proxy)"));
         assertTrue(of(Kind.TlsMismatch, member).message().contains("istio-proxy"), "a mesh may answer in TLS");
-        assertFalse(of(Kind.TlsMismatch, PodHints.NONE).message().contains("mesh"));
+        assertFalse(of(Kind.TlsMismatch, PodFailureHints.NONE).message().contains("mesh"));
     }
 
     @ParameterizedTest

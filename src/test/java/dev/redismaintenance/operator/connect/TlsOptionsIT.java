@@ -169,7 +169,7 @@ class TlsOptionsIT {
                         authorities, arguments, PodsAndSecrets.variable("REDIS_PASSWORD", "auth", "password")));
         ConnectionChoice choice = ConnectionChoice.of(cluster.api(), "ns", Optional.empty(), List.of(pod));
         Endpoint place = server.endpoint(new Connections(cluster.api()).read("ns", choice));
-        Logins logins =
+        LoginStrategy logins =
                 new PasswordFinder(cluster.api(), System::nanoTime).in("ns").with(choice);
         logins.ask(pod, place, servers::report);
         return logins.used(pod, place);

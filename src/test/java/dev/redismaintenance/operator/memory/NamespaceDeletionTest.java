@@ -8,7 +8,7 @@ import dev.redismaintenance.cluster.node.Setting;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.memory.Topology;
 import dev.redismaintenance.operator.loop.MaintenanceLoop;
-import dev.redismaintenance.operator.resource.Intent;
+import dev.redismaintenance.operator.resource.MaintenanceIntent;
 import dev.redismaintenance.operator.simulation.world.World;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.server.ServerException;
@@ -98,7 +98,7 @@ class NamespaceDeletionTest {
         assertFalse(endings.detect(world.kubernetes, resource, now), "an ordinary deletion has ended by the next time");
         assertTrue(endings.detect(world.kubernetes, resource, now.plus(NamespaceDeletion.EVERY)));
         var ending = endings.skipRestoreIfEnding(resource);
-        assertTrue(ending.getSpec().isSkipShardsRestore() && Intent.endsWithNamespace(ending));
+        assertTrue(ending.getSpec().isSkipShardsRestore() && MaintenanceIntent.endsWithNamespace(ending));
         assertFalse(resource.getSpec().isSkipShardsRestore(), "the cached resource stays as it is");
         resource.getMetadata().setDeletionTimestamp(null);
         NamespaceDeletion others = new NamespaceDeletion();

@@ -9,9 +9,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.LeaseState;
-import dev.redismaintenance.kubernetes.Machine;
+import dev.redismaintenance.kubernetes.WorkerDrainState;
 import dev.redismaintenance.memory.Topology;
-import dev.redismaintenance.operator.drains.DrainLoop;
+import dev.redismaintenance.operator.drains.AutomaticMaintenanceReconciler;
 import dev.redismaintenance.operator.drains.DrainSettings;
 import dev.redismaintenance.operator.loop.MaintenanceLoop;
 import dev.redismaintenance.operator.simulation.world.FaultyKubernetes;
@@ -101,7 +101,7 @@ class OperatorMemoryTest {
     @Test
     void an_automatic_drain_leaves_nothing_in_memory() throws KubernetesException {
         Map<String, Integer> unused = retained();
-        DrainLoop drains = drains(world.kubernetes);
+        AutomaticMaintenanceReconciler drains = drains(world.kubernetes);
         check(drains, true);
         world.untilReady(operator, NODE, Reason.InMaintenance);
         Set<String> created = Set.copyOf(world.kubernetes.names());
@@ -116,7 +116,7 @@ class OperatorMemoryTest {
 
     @Test
     void a_drain_whose_write_is_refused_leaves_the_lease_alone_for_ten_seconds() throws KubernetesException {
-        DrainLoop drains = drains(FaultyKubernetes.of(
+        AutomaticMaintenanceReconciler drains = drains(FaultyKubernetes.of(
                 world.kubernetes,
                 call -> call.equals("createMaintenance")
                         ? FaultyKubernetes.Fault.FORBIDDEN
@@ -132,16 +132,18 @@ class OperatorMemoryTest {
         assertThrows(KubernetesException.class, () -> check(drains, true));
     }
 
-    private DrainLoop drains(Kubernetes kubernetes) {
+    private AutomaticMaintenanceReconciler drains(Kubernetes kubernetes) {
         DrainSettings settings =
                 new DrainSettings(Set.of(DrainSettings.Trigger.Cordon), Duration.ZERO, Optional.empty());
-        return new DrainLoop(kubernetes, operator.memory(), settings, world.clock());
+        return new AutomaticMaintenanceReconciler(kubernetes, operator.memory(), settings, world.clock());
     }
 
-    private static void check(DrainLoop drains, boolean cordoned) throws KubernetesException {
-        List<Machine> machines = List.of(new Machine(NODE, cordoned, Set.of(), Optional.empty(), Set.of()));
+    private static void check(AutomaticMaintenanceReconciler drains, boolean cordoned) throws KubernetesException {
+        List<WorkerDrainState> machines =
+                List.of(new WorkerDrainState(NODE, cordoned, Set.of(), Optional.empty(), Set.of()));
         drains.see(machines);
-        drains.reconcile(NAMESPACE, new DrainLoop.Asking(Set.of("cache-0", "cache-4"), Set.of()), machines);
+        drains.reconcile(
+                NAMESPACE, new AutomaticMaintenanceReconciler.Asking(Set.of("cache-0", "cache-4"), Set.of()), machines);
     }
 
     @Test

@@ -10,7 +10,7 @@ import dev.redismaintenance.cluster.slots.Transfer;
 import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.memory.Topology;
 import dev.redismaintenance.memory.Values;
-import dev.redismaintenance.plan.Remembered.LostKeys;
+import dev.redismaintenance.plan.RememberedFacts.LostKeys;
 import dev.redismaintenance.plan.Story;
 import java.util.List;
 import java.util.Set;
@@ -18,13 +18,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What {@link KeyCounts} and {@link FullCopies} conclude from successive observations. */
+/** What {@link KeyLossDetector} and {@link FullSyncCounter} conclude from successive observations. */
 class ServerHistoryTest {
     private final Story story = Story.of(Topology.of(3, 1, 0), "cache-1");
     private final NodeId primary = story.cluster().id("cache-0");
     private final NodeId replica = story.cluster().id("cache-3");
-    private final KeyCounts keys = new KeyCounts();
-    private final FullCopies copies = new FullCopies();
+    private final KeyLossDetector keys = new KeyLossDetector();
+    private final FullSyncCounter copies = new FullSyncCounter();
 
     private ClusterView seen(NodeId node, String runId, long keyCount, long fullCopies) {
         return story.situation().view().withReport(node, report -> changed(report, runId, keyCount, fullCopies));

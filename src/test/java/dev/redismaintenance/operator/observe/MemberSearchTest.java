@@ -18,9 +18,9 @@ import dev.redismaintenance.cluster.pod.Reach;
 import dev.redismaintenance.cluster.view.ViewBuilder;
 import dev.redismaintenance.memory.Values;
 import dev.redismaintenance.operator.connect.ConnectionChoice;
-import dev.redismaintenance.operator.connect.Logins;
+import dev.redismaintenance.operator.connect.LoginStrategy;
 import dev.redismaintenance.operator.connect.Route;
-import dev.redismaintenance.operator.memory.ServerAnswers;
+import dev.redismaintenance.operator.memory.ServerAnswerCache;
 import dev.redismaintenance.server.ConnectionSettings;
 import dev.redismaintenance.server.Endpoint;
 import dev.redismaintenance.server.ServerException;
@@ -240,7 +240,7 @@ class MemberSearchTest {
     /** By node: its pod, where it is talked to, and whether it does not answer. */
     private Map<Integer, String> found(String from) {
         MemberSearch survey = new MemberSearch(servers(), Runnable::run, pods,
-                pod -> new Route(ConnectionChoice.defaults(), settings, Logins.CONFIGURED), new ServerAnswers());
+                pod -> new Route(ConnectionChoice.defaults(), settings, LoginStrategy.CONFIGURED), new ServerAnswerCache());
         survey.ask(pods.stream().filter(p -> p.name().equals(from)).toList());
         survey.follow();
         Map<Integer, String> found = new LinkedHashMap<>();

@@ -10,7 +10,7 @@ import dev.redismaintenance.api.NodeMaintenanceSpec;
 import dev.redismaintenance.kubernetes.pod.PodReader;
 import dev.redismaintenance.operator.memory.NamespaceMemory;
 import dev.redismaintenance.operator.memory.OperatorMemory;
-import dev.redismaintenance.operator.memory.ServerAnswers;
+import dev.redismaintenance.operator.memory.ServerAnswerCache;
 import dev.redismaintenance.operator.resource.MaintenanceRequest;
 import dev.redismaintenance.operator.support.PodsAndSecrets;
 import dev.redismaintenance.operator.support.RecordingListener;
@@ -105,7 +105,7 @@ class PasswordRecipientsTest {
                 .on(
                         MaintenanceRequest.of(maintenance(null, "worker"), List.of()),
                         cluster.facts(),
-                        new ServerAnswers());
+                        new ServerAnswerCache());
     }
 
     private String troubleOfPod(String pod) throws Exception {
@@ -121,7 +121,7 @@ class PasswordRecipientsTest {
                         memory,
                         new ClusterDiscovery(cluster.api(), new JedisServers(), Runnable::run),
                         0)
-                .begin(List.of(), Instant.EPOCH, new ServerAnswers())
+                .begin(List.of(), Instant.EPOCH, new ServerAnswerCache())
                 .look(MaintenanceRequest.of(resource, List.of()), false)
                 .situation()
                 .trouble()
@@ -171,7 +171,8 @@ class PasswordRecipientsTest {
         add("cache", server, "");
         for (String message :
                 List.of(troubleOfPod("cache"), census().troubles().get("cache").message())) {
-            assertTrue(message.contains("from the Secret auth, key 'redis-password'. If the Secret has changed"), message);
+            assertTrue(
+                    message.contains("from the Secret auth, key 'redis-password'. If the Secret has changed"), message);
             assertFalse(message.contains("To use it") || message.contains("of-cache"), message);
         }
     }

@@ -15,15 +15,15 @@ import dev.redismaintenance.cluster.node.NodeRow;
 import dev.redismaintenance.cluster.node.Replication;
 import dev.redismaintenance.cluster.pod.DisruptionApproval;
 import dev.redismaintenance.cluster.pod.InServiceGate;
-import dev.redismaintenance.cluster.pod.LeaveRequest;
 import dev.redismaintenance.cluster.pod.Listening;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.pod.Reach;
+import dev.redismaintenance.cluster.pod.StopRequest;
 import dev.redismaintenance.kubernetes.Kubernetes;
-import dev.redismaintenance.kubernetes.PodHints;
+import dev.redismaintenance.kubernetes.PodFailureHints;
 import dev.redismaintenance.memory.Values;
-import dev.redismaintenance.operator.memory.ServerAnswers;
-import dev.redismaintenance.operator.resource.Automatic;
+import dev.redismaintenance.operator.memory.ServerAnswerCache;
+import dev.redismaintenance.operator.resource.AutomaticMaintenance;
 import dev.redismaintenance.operator.resource.MaintenanceRequest;
 import dev.redismaintenance.server.Endpoint;
 import dev.redismaintenance.server.ServerException;
@@ -156,12 +156,9 @@ class PodClassifierTest {
 
         assertEquals(manual.indexOf("No known cluster"), manual.lastIndexOf("No known cluster"), manual);
 
-        labels.put(Automatic.LABEL, "true");
+        labels.put(AutomaticMaintenance.LABEL, "true");
         String automatic = found(null).troubles().get("b-0").message();
-        assertTrue(
-                automatic.endsWith(
-                        "remove the annotation redis-maintenance.dev/automatic"),
-                automatic);
+        assertTrue(automatic.endsWith("remove the annotation redis-maintenance.dev/automatic"), automatic);
     }
 
     @Test
@@ -179,7 +176,7 @@ class PodClassifierTest {
 
     private static PodFacts askedToLeave(PodFacts p) {
         DisruptionApproval asked = new DisruptionApproval(
-                Optional.of(new LeaveRequest(LeaveRequest.Kind.Drain, Instant.EPOCH)),
+                Optional.of(new StopRequest(StopRequest.Kind.Drain, Instant.EPOCH)),
                 DisruptionApproval.NONE.label(),
                 Optional.empty());
         return new PodFacts(
@@ -368,7 +365,7 @@ class PodClassifierTest {
             resource.getSpec().setConnection(connection);
         }
         return new PodClassifier(kubernetes(), new ClusterDiscovery(kubernetes(), servers(), Runnable::run))
-                .on(MaintenanceRequest.of(resource, List.of()), pods, new ServerAnswers());
+                .on(MaintenanceRequest.of(resource, List.of()), pods, new ServerAnswerCache());
     }
 
     private static Kubernetes kubernetes() {
@@ -379,7 +376,7 @@ class PodClassifierTest {
                     case "selectsPods" -> false;
                     case "hasOptedIn" -> true;
                     case "passwordsOf" -> List.of();
-                    case "hints" -> PodHints.NONE;
+                    case "hints" -> PodFailureHints.NONE;
                     default -> Optional.empty();
                 });
     }

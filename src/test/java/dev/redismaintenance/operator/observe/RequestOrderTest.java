@@ -7,10 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.redismaintenance.api.NodeMaintenanceSpec;
 import dev.redismaintenance.cluster.pod.DisruptionApproval;
 import dev.redismaintenance.cluster.pod.InServiceGate;
-import dev.redismaintenance.cluster.pod.LeaveRequest;
 import dev.redismaintenance.cluster.pod.Mark;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.pod.Reach;
+import dev.redismaintenance.cluster.pod.StopRequest;
 import dev.redismaintenance.cluster.text.TimeText;
 import dev.redismaintenance.gate.Overrides;
 import dev.redismaintenance.gate.Peer.Is;
@@ -25,8 +25,8 @@ import dev.redismaintenance.plan.DrainActivity.Pods;
 import dev.redismaintenance.plan.DrainActivity.Signal;
 import dev.redismaintenance.plan.DrainActivity.Whereabouts;
 import dev.redismaintenance.plan.DrainTarget;
-import dev.redismaintenance.plan.Scope;
-import dev.redismaintenance.plan.Stage;
+import dev.redismaintenance.plan.MaintenanceScope;
+import dev.redismaintenance.plan.MaintenanceStage;
 import dev.redismaintenance.plan.machine.DrainAction;
 import java.time.Duration;
 import java.time.Instant;
@@ -46,7 +46,7 @@ class RequestOrderTest {
     private final Map<String, Whereabouts> whereabouts = new HashMap<>();
 
     /** Adds the automatic request of a worker, younger than all earlier ones, and returns the request for its one pod. */
-    private MaintenanceRequest drain(String worker, Signal signal, Stage stage) {
+    private MaintenanceRequest drain(String worker, Signal signal, MaintenanceStage stage) {
         NodeMaintenanceSpec spec = new NodeMaintenanceSpec();
         spec.setNodeName(worker);
         MaintenanceRequest root = request(worker, spec, Optional.empty(), stage);
@@ -62,7 +62,7 @@ class RequestOrderTest {
     }
 
     private MaintenanceRequest request(
-            String name, NodeMaintenanceSpec spec, Optional<MaintenanceRequest> owner, Stage stage) {
+            String name, NodeMaintenanceSpec spec, Optional<MaintenanceRequest> owner, MaintenanceStage stage) {
         Map<Text, String> texts = stage.servesNothing() ? Map.of(Text.SNAPSHOT, name) : Map.of();
         ProgressRecord progress = new ProgressRecord(1, stage, Optional.empty(), Set.of(), texts);
         return new MaintenanceRequest(
@@ -73,8 +73,8 @@ class RequestOrderTest {
                 spec,
                 new Origin(
                         true,
-                        Optional.of(LeaveRequest.Kind.Drain),
-                        Scope.PART,
+                        Optional.of(StopRequest.Kind.Drain),
+                        MaintenanceScope.PART,
                         1,
                         false,
                         Optional.empty(),
@@ -124,7 +124,10 @@ class RequestOrderTest {
 
     private RequestOrder order() {
         return new RequestOrder(
-                requests, new PodRecords(requests, List.of(), pods), pods, new DrainActivity(demands, whereabouts));
+                requests,
+                new LiveSnapshotIndex(requests, List.of(), pods),
+                pods,
+                new DrainActivity(demands, whereabouts));
     }
 
     private List<String> givingWay() {
@@ -144,8 +147,8 @@ class RequestOrderTest {
 
     @Test
     void of_two_drains_that_have_not_begun_the_older_goes_first() {
-        MaintenanceRequest older = drain("b", Signal.REQUEST, Stage.ENTERING);
-        MaintenanceRequest younger = drain("a", Signal.REQUEST, Stage.ENTERING);
+        MaintenanceRequest older = drain("b", Signal.REQUEST, MaintenanceStage.ENTERING);
+        MaintenanceRequest younger = drain("a", Signal.REQUEST, MaintenanceStage.ENTERING);
 
         assertTrue(goesFirst(older, younger));
         assertFalse(goesFirst(younger, older));
@@ -153,8 +156,9 @@ class RequestOrderTest {
 
     @Test
     void a_real_drain_goes_before_an_older_taint_even_while_it_is_stalled() {
-        MaintenanceRequest tainted = drain("a", Signal.ANNOUNCEMENT, Stage.ENTERING);
-        for (Stage stage : List.of(Stage.ENTERING, Stage.QUEUED, Stage.STALLED)) {
+        MaintenanceRequest tainted = drain("a", Signal.ANNOUNCEMENT, MaintenanceStage.ENTERING);
+        for (MaintenanceStage stage :
+                List.of(MaintenanceStage.ENTERING, MaintenanceStage.QUEUED, MaintenanceStage.STALLED)) {
             MaintenanceRequest drained = drain("b", Signal.REQUEST, stage);
 
             assertTrue(goesFirst(drained, tainted), stage::name);
@@ -164,8 +168,8 @@ class RequestOrderTest {
 
     @Test
     void a_pod_that_has_left_is_awaited_for_a_bounded_time() {
-        MaintenanceRequest gone = drain("a", Signal.REQUEST, Stage.RELEASED);
-        MaintenanceRequest next = drain("b", Signal.REQUEST, Stage.QUEUED);
+        MaintenanceRequest gone = drain("a", Signal.REQUEST, MaintenanceStage.RELEASED);
+        MaintenanceRequest next = drain("b", Signal.REQUEST, MaintenanceStage.QUEUED);
         BiPredicate<Pods, Integer> awaited = (place, seconds) -> {
             whereabouts.put(gone.uid(), new Whereabouts(place, Duration.ofSeconds(seconds), false));
             return goesFirst(gone, next);
@@ -179,8 +183,8 @@ class RequestOrderTest {
 
     @Test
     void a_worker_without_evictions_gives_its_turn_to_one_that_waits_and_its_next_turn_lasts_twice_as_long() {
-        MaintenanceRequest unused = drain("a", Signal.REQUEST, Stage.RELEASED);
-        drain("b", Signal.REQUEST, Stage.QUEUED);
+        MaintenanceRequest unused = drain("a", Signal.REQUEST, MaintenanceStage.RELEASED);
+        drain("b", Signal.REQUEST, MaintenanceStage.QUEUED);
 
         rests(unused, 29, 0);
         assertEquals(List.of(), givingWay());
@@ -194,36 +198,36 @@ class RequestOrderTest {
 
     @Test
     void a_worker_keeps_its_turn_while_no_other_waits_or_only_a_taint_does() {
-        rests(drain("a", Signal.REQUEST, Stage.RELEASED), 9999, 0);
+        rests(drain("a", Signal.REQUEST, MaintenanceStage.RELEASED), 9999, 0);
         assertEquals(List.of(), givingWay());
 
-        drain("b", Signal.ANNOUNCEMENT, Stage.QUEUED);
+        drain("b", Signal.ANNOUNCEMENT, MaintenanceStage.QUEUED);
         assertEquals(List.of(), givingWay());
     }
 
     @Test
     void an_eviction_that_is_repeated_each_minute_keeps_its_turn_against_other_evictions_but_not_against_a_drain() {
-        MaintenanceRequest evicted = drain("a", Signal.EVICTION, Stage.RELEASED);
-        drain("b", Signal.EVICTION, Stage.QUEUED);
+        MaintenanceRequest evicted = drain("a", Signal.EVICTION, MaintenanceStage.RELEASED);
+        drain("b", Signal.EVICTION, MaintenanceStage.QUEUED);
         rests(evicted, 89, 0);
         assertEquals(List.of(), givingWay());
         rests(evicted, 90, 0);
         assertEquals(List.of("a"), givingWay());
 
         rests(evicted, 30, 0);
-        drain("c", Signal.REQUEST, Stage.QUEUED);
+        drain("c", Signal.REQUEST, MaintenanceStage.QUEUED);
         assertEquals(List.of("a"), givingWay());
     }
 
     @Test
     void a_pod_that_stays_closed_on_another_worker_serves_again_when_a_pod_of_its_cluster_waits() {
-        MaintenanceRequest moved = drain("a", Signal.REQUEST, Stage.RELEASED);
+        MaintenanceRequest moved = drain("a", Signal.REQUEST, MaintenanceStage.RELEASED);
         whereabouts.put(moved.uid(), new Whereabouts(Pods.ELSEWHERE, Duration.ofSeconds(5), false));
         // The operator does not return a pod to service on another worker if the pod was recreated under another name.
         pods.remove(moved.pod());
         assertEquals(List.of(), givingWay());
 
-        drain("b", Signal.REQUEST, Stage.QUEUED);
+        drain("b", Signal.REQUEST, MaintenanceStage.QUEUED);
         assertEquals(List.of("a-pod"), givingWay(), "the other clusters of the worker keep their maintenances");
     }
 }

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.redismaintenance.cluster.node.NodeReport;
 import dev.redismaintenance.memory.Topology;
-import dev.redismaintenance.operator.memory.ServerAnswers;
+import dev.redismaintenance.operator.memory.ServerAnswerCache;
 import dev.redismaintenance.operator.simulation.world.World;
 import dev.redismaintenance.server.ConnectionSettings;
 import dev.redismaintenance.server.Endpoint;
@@ -22,7 +22,7 @@ class TimeLimitedReaderTest {
         Endpoint server = new Endpoint(world.cluster.ip("cache-0"), 6379, ConnectionSettings.PLAIN);
         TimeLimitedReader reader = new TimeLimitedReader(
                 executor, world.clock(), world.clock().instant().plusMillis(millisLeft));
-        return new ServerAnswers(reader).nextRound().report(world.cluster, server);
+        return new ServerAnswerCache(reader).nextRound().report(world.cluster, server);
     }
 
     @Test

@@ -14,24 +14,24 @@ import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.view.RepairRecord;
 import dev.redismaintenance.ground.ApiClients;
 import dev.redismaintenance.ground.ControlPlane;
-import dev.redismaintenance.kubernetes.EvictionProbe;
+import dev.redismaintenance.kubernetes.DryRunEvictionResult;
 import dev.redismaintenance.kubernetes.ExtraMetadata;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
-import dev.redismaintenance.kubernetes.ProtectionApi;
-import dev.redismaintenance.kubernetes.StoredReport;
+import dev.redismaintenance.kubernetes.ProtectedClusterApi;
+import dev.redismaintenance.kubernetes.StoredProtectedCluster;
 import dev.redismaintenance.kubernetes.WebhookScope;
-import dev.redismaintenance.kubernetes.client.DrainSource;
 import dev.redismaintenance.kubernetes.client.Fabric8Kubernetes;
-import dev.redismaintenance.kubernetes.client.Fabric8ProtectionApi;
+import dev.redismaintenance.kubernetes.client.Fabric8ProtectedClusterApi;
+import dev.redismaintenance.kubernetes.client.InformerPodsAndWorkers;
 import dev.redismaintenance.kubernetes.pod.AutomaticOptIn;
 import dev.redismaintenance.kubernetes.pod.MarkText;
 import dev.redismaintenance.kubernetes.watch.Informers;
 import dev.redismaintenance.metrics.Metric;
 import dev.redismaintenance.metrics.Sample;
-import dev.redismaintenance.operator.drains.AdmissionChecks;
-import dev.redismaintenance.operator.drains.LeaveRequestRecorder;
-import dev.redismaintenance.operator.drains.PodProtection;
+import dev.redismaintenance.operator.drains.AdmissionCheckRunner;
+import dev.redismaintenance.operator.drains.EvictionAndUpdatePolicy;
+import dev.redismaintenance.operator.drains.StopRequestRecorder;
 import dev.redismaintenance.operator.memory.OperatorMemory;
 import dev.redismaintenance.operator.observe.ClusterOverview;
 import dev.redismaintenance.plan.Situation;
@@ -86,7 +86,7 @@ class ProtectionApiIT {
     private KubernetesClient admin;
     private KubernetesClient account;
     private Informers informers;
-    private ProtectionApi api;
+    private ProtectedClusterApi api;
     private String namespace;
 
     @BeforeAll
@@ -104,7 +104,7 @@ class ProtectionApiIT {
         InstalledWebhook.onLoopback(chart, port);
         chart.forEach(object -> admin.resource(object).create());
         informers = watch(account);
-        api = new Fabric8ProtectionApi(account, informers, ExtraMetadata.NONE, Optional.of(CONFIGURATION));
+        api = new Fabric8ProtectedClusterApi(account, informers, ExtraMetadata.NONE, Optional.of(CONFIGURATION));
         await().atMost(PATIENCE)
                 .until(() -> informers.watching(Informers.Kind.PROTECTED_CLUSTERS, "") && informers.knowsOptIns(""));
     }
@@ -190,7 +190,7 @@ class ProtectionApiIT {
                 "image": "valkey", "imageID": "", "restartCount": 0, "ready": true, "state": {"running": {"startedAt": "2026-01-01T00:00:00Z"}}}]}}
                 """);
         await().atMost(PATIENCE)
-                .until(() -> new DrainSource(informers)
+                .until(() -> new InformerPodsAndWorkers(informers)
                         .find(namespace, "cache-0")
                         .filter(PodFacts::ready)
                         .isPresent());
@@ -202,11 +202,11 @@ class ProtectionApiIT {
         admin.apps().statefulSets().inNamespace(namespace).withName("cache").delete();
         await().atMost(PATIENCE)
                 .until(() -> informers.statefulSet(namespace, "cache").isEmpty() && !podHasController());
-        DrainSource source = new DrainSource(informers);
+        InformerPodsAndWorkers source = new InformerPodsAndWorkers(informers);
         assertTrue(
                 source.isKept(namespace, source.find(namespace, "cache-0").orElseThrow()),
                 "an update of the orphan is held");
-        assertEquals(Set.of("cache-0"), informers.optIns().askingPods().get(namespace));
+        assertEquals(Set.of("cache-0"), informers.optIns().optedInPods().get(namespace));
         pod().patch(
                         PatchContext.of(PatchType.JSON_MERGE),
                         "{\"metadata\":{\"ownerReferences\":" + owner(createSet("")) + "}}");
@@ -224,18 +224,18 @@ class ProtectionApiIT {
     }
 
     private boolean isProtected(Informers by) {
-        return new DrainSource(by).find(namespace, "cache-0").isPresent();
+        return new InformerPodsAndWorkers(by).find(namespace, "cache-0").isPresent();
     }
 
-    private StoredReport report() throws KubernetesException {
-        StoredReport old = api.reports(namespace).isEmpty()
+    private StoredProtectedCluster report() throws KubernetesException {
+        StoredProtectedCluster old = api.reports(namespace).isEmpty()
                 ? api.create(namespace, "cache")
                 : api.reports(namespace).get(0);
         ProtectedClusterStatus status = new ProtectionStatus(old.status(), Instant.now())
                 .of(new ProtectionStatus.Findings(
                         api.workloads(namespace),
                         Situation.NOTHING_SEEN.view(),
-                        Judgement.of(ProtectionReason.HeldByWebhook),
+                        ConditionResult.of(ProtectionReason.HeldByWebhook),
                         List.of(),
                         Optional.empty(),
                         Optional.empty(),
@@ -248,7 +248,7 @@ class ProtectionApiIT {
         return old;
     }
 
-    private EvictionProbe.Answer probe() throws KubernetesException {
+    private DryRunEvictionResult.Answer probe() throws KubernetesException {
         return api.probe(namespace, "cache-0").answer();
     }
 
@@ -256,7 +256,7 @@ class ProtectionApiIT {
     void the_probe_tells_whether_the_webhook_holds_the_pod_and_leaves_the_pod_unchanged() throws Exception {
         createProtectedPod();
         Pod before = pod().get();
-        assertEquals(EvictionProbe.Answer.NOT_HELD, probe());
+        assertEquals(DryRunEvictionResult.Answer.NOT_HELD, probe());
 
         WebhookSettings settings = new WebhookSettings(
                 HOME,
@@ -269,21 +269,21 @@ class ProtectionApiIT {
                 WebhookSettings.Timing.DEFAULT);
         Kubernetes kubernetes = new Fabric8Kubernetes(account);
         Clock clock = Clock.systemUTC();
-        PodProtection policy = new PodProtection(
-                new DrainSource(informers),
+        EvictionAndUpdatePolicy policy = new EvictionAndUpdatePolicy(
+                new InformerPodsAndWorkers(informers),
                 kubernetes,
                 new OperatorMemory(name -> null, clock),
-                new LeaveRequestRecorder(
-                        kubernetes, new DrainSource(informers).freshWorkers(account), Runnable::run, clock),
+                new StopRequestRecorder(
+                        kubernetes, new InformerPodsAndWorkers(informers).freshWorkers(account), Runnable::run, clock),
                 (inNamespace, pod, kind, deadline) -> Optional.of("no server runs"),
-                new AdmissionChecks(Runnable::run, clock),
+                new AdmissionCheckRunner(Runnable::run, clock),
                 clock);
         try (Webhook webhook = Webhook.start(account, settings, policy, outcome -> {})) {
             await().atMost(PATIENCE)
-                    .until(() -> webhook.health().ready() && probe() == EvictionProbe.Answer.HELD_BY_WEBHOOK);
+                    .until(() -> webhook.health().ready() && probe() == DryRunEvictionResult.Answer.HELD_BY_WEBHOOK);
         }
 
-        assertEquals(EvictionProbe.Answer.NOT_HELD, probe());
+        assertEquals(DryRunEvictionResult.Answer.NOT_HELD, probe());
         assertEquals(before, pod().get());
     }
 
@@ -297,15 +297,15 @@ class ProtectionApiIT {
         assertEquals(WebhookScope.EXCLUDED, api.webhookScope(namespace));
         assertEquals(
                 WebhookScope.NO_CONFIGURATION,
-                new Fabric8ProtectionApi(admin, informers, ExtraMetadata.NONE, Optional.of("missing"))
+                new Fabric8ProtectedClusterApi(admin, informers, ExtraMetadata.NONE, Optional.of("missing"))
                         .webhookScope(namespace));
 
         grant(
                 "narrow",
                 "{apiGroups: [admissionregistration.k8s.io], resources: [validatingwebhookconfigurations], verbs: [get]}");
         try (KubernetesClient narrow = clientOf("narrow")) {
-            ProtectionApi limited =
-                    new Fabric8ProtectionApi(narrow, informers, ExtraMetadata.NONE, Optional.of(CONFIGURATION));
+            ProtectedClusterApi limited =
+                    new Fabric8ProtectedClusterApi(narrow, informers, ExtraMetadata.NONE, Optional.of(CONFIGURATION));
             await().atMost(PATIENCE)
                     .ignoreExceptions()
                     .until(() -> limited.webhookScope(namespace) == WebhookScope.UNDECIDED);
@@ -338,7 +338,7 @@ class ProtectionApiIT {
                 "maxUnavailable: 0 | other | NOT_HELD"
             })
     void only_the_closed_budget_counts_among_those_that_refuse(
-            String amount, String label, EvictionProbe.Answer expected) throws KubernetesException {
+            String amount, String label, DryRunEvictionResult.Answer expected) throws KubernetesException {
         createProtectedPod();
         HasMetadata budget = admin.resource("""
                 apiVersion: policy/v1
@@ -352,7 +352,7 @@ class ProtectionApiIT {
                 {"status": {"observedGeneration": 1, "disruptionsAllowed": 0, "currentHealthy": 1, "desiredHealthy": 1, "expectedPods": 1}}
                 """);
 
-        EvictionProbe probe = api.probe(namespace, "cache-0");
+        DryRunEvictionResult probe = api.probe(namespace, "cache-0");
 
         assertEquals(expected, probe.answer());
         assertTrue(probe.sentence().contains("disruption budget"), probe.sentence());
@@ -394,7 +394,7 @@ class ProtectionApiIT {
     @Test
     void a_report_is_written_only_over_the_version_that_was_read() throws KubernetesException {
         createProtectedPod();
-        StoredReport outdated = report();
+        StoredProtectedCluster outdated = report();
         ProtectedClusterStatus status = api.reports(namespace).get(0).status().orElseThrow();
 
         assertTrue(assertThrows(KubernetesException.class, () -> api.write(namespace, outdated, status))
@@ -458,7 +458,7 @@ class ProtectionApiIT {
         report();
 
         assertTrue(isProtected(watch(account)));
-        assertEquals(Set.of("cache"), informers.optIns().askingSets().get(namespace));
+        assertEquals(Set.of("cache"), informers.optIns().optedInStatefulSets().get(namespace));
         assertTrue(new Fabric8Kubernetes(account, informers)
                 .hasOptedIn(
                         namespace, informers.pods().get(namespace, "cache-0").orElseThrow()));
@@ -498,11 +498,13 @@ class ProtectionApiIT {
                 "{apiGroups: ['', apps], resources: [pods, configmaps, nodes, namespaces, statefulsets], verbs: [get, list, watch]}");
         try (KubernetesClient earlier = clientOf("earlier")) {
             Informers limited = watch(earlier);
-            await().atMost(PATIENCE).until(() -> new DrainSource(limited).knows(namespace) && isProtected(limited));
+            await().atMost(PATIENCE)
+                    .until(() -> new InformerPodsAndWorkers(limited).knows(namespace) && isProtected(limited));
 
             assertEquals(
                     Set.of(),
-                    new Fabric8ProtectionApi(earlier, limited, ExtraMetadata.NONE, Optional.empty()).namespaces());
+                    new Fabric8ProtectedClusterApi(earlier, limited, ExtraMetadata.NONE, Optional.empty())
+                            .namespaces());
             limited.stop();
         }
     }
@@ -527,8 +529,8 @@ class ProtectionApiIT {
     void only_a_pod_that_goes_while_it_is_held_counts_as_a_missed_handover(String state, int expected) {
         createProtectedPod();
         AtomicInteger counted = new AtomicInteger();
-        MissedHandovers missed = new MissedHandovers(
-                new DrainSource(informers),
+        MissedHandoverReporter missed = new MissedHandoverReporter(
+                new InformerPodsAndWorkers(informers),
                 new Fabric8Kubernetes(account, informers),
                 api,
                 (in, pods, answers) -> new ClusterOverview.Seen(pods, Situation.NOTHING_SEEN.view(), Optional.empty()),
@@ -564,7 +566,7 @@ class ProtectionApiIT {
         await().atMost(PATIENCE)
                 .until(() -> informers.pods().get(namespace, "cache-0").isEmpty());
 
-        await().atMost(PATIENCE).pollDelay(MissedHandovers.SETTLE).untilAsserted(() -> {
+        await().atMost(PATIENCE).pollDelay(MissedHandoverReporter.SETTLE).untilAsserted(() -> {
             missed.report();
             assertEquals(expected, counted.get());
         });
@@ -635,7 +637,7 @@ class ProtectionApiIT {
             throws KubernetesException {
         createProtectedPod();
         report();
-        StoredReport read = api.reports(namespace).getFirst();
+        StoredProtectedCluster read = api.reports(namespace).getFirst();
         Kubernetes kubernetes = new Fabric8Kubernetes(account, informers);
         RepairRecord record = RepairRecord.NONE.plus(
                 new RepairRecord.Attempt(true, new NodeId("a".repeat(40)), "run", Instant.EPOCH));

@@ -34,7 +34,7 @@ class ProtectionStatusTest {
                 .of(new ProtectionStatus.Findings(
                         List.of(new OptedInWorkload("cache", Optional.empty(), false, Optional.empty(), List.of(pods))),
                         Situation.NOTHING_SEEN.view(),
-                        Judgement.of(ProtectionReason.HeldByWebhook),
+                        ConditionResult.of(ProtectionReason.HeldByWebhook),
                         forecasts,
                         Optional.empty(),
                         Optional.empty(),

@@ -9,8 +9,8 @@ import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.memory.Topology;
 import dev.redismaintenance.operator.loop.MaintenanceLoop;
 import dev.redismaintenance.operator.simulation.world.World;
+import dev.redismaintenance.plan.MaintenanceStage;
 import dev.redismaintenance.plan.Reason;
-import dev.redismaintenance.plan.Stage;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import java.util.Map;
 import java.util.Optional;
@@ -33,11 +33,11 @@ class ProgressReaderTest {
     @Test
     void a_record_of_an_earlier_generation_does_not_give_the_stage() {
         enter();
-        assertEquals(Stage.RELEASED, ProgressReader.of(resource()));
+        assertEquals(MaintenanceStage.RELEASED, ProgressReader.of(resource()));
         world.kubernetes.change("patch", spec -> spec.setMode(Mode.Off));
-        assertEquals(Stage.RETURNING, ProgressReader.of(resource()));
+        assertEquals(MaintenanceStage.RETURNING, ProgressReader.of(resource()));
         world.untilReady(operator, "patch", Reason.Restored);
-        assertEquals(Stage.ENDED, ProgressReader.of(resource()));
+        assertEquals(MaintenanceStage.ENDED, ProgressReader.of(resource()));
     }
 
     @Test
@@ -45,7 +45,7 @@ class ProgressReaderTest {
         enter();
         NodeMaintenance changed = resource();
         changed.getStatus().getConditions().forEach(condition -> condition.setReason(Reason.WaitingForTurn.name()));
-        assertEquals(Stage.RELEASED, ProgressReader.of(changed));
+        assertEquals(MaintenanceStage.RELEASED, ProgressReader.of(changed));
         changed.setStatus(null);
         assertTrue(MaintenanceRequest.of(changed).releases());
     }
@@ -57,7 +57,7 @@ class ProgressReaderTest {
         ProgressRecord stored = ProgressReader.record(earlier);
         earlier.getMetadata().setAnnotations(Map.of());
         ProgressRecord derived = ProgressReader.record(earlier);
-        assertEquals(Stage.RELEASED, derived.stage());
+        assertEquals(MaintenanceStage.RELEASED, derived.stage());
         assertTrue(derived.facts().containsAll(stored.facts()), derived::toString);
         assertEquals(stored.texts().keySet(), derived.texts().keySet());
     }
@@ -78,9 +78,10 @@ class ProgressReaderTest {
         world.kubernetes.apply("patch", "cache-0", spec -> {});
         world.untilReady(operator, "patch", Reason.InMaintenance);
         NodeMaintenance released = resource();
-        ProgressRecord entering = new ProgressRecord(1, Stage.ENTERING, Optional.empty(), Set.of(), Map.of());
-        String older =
-                ProgressText.write(released, entering, world.clock().instant().minusSeconds(60));
+        ProgressRecord entering =
+                new ProgressRecord(1, MaintenanceStage.ENTERING, Optional.empty(), Set.of(), Map.of());
+        String older = ProgressAnnotation.write(
+                released, entering, world.clock().instant().minusSeconds(60));
         released.getMetadata().setAnnotations(Map.of(NodeMaintenance.PROGRESS, older));
         assertTrue(MaintenanceRequest.of(released).releases());
     }

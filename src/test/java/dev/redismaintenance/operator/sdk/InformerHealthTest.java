@@ -28,7 +28,7 @@ class InformerHealthTest {
     }
 
     private static HealthCheckResponse firstReadiness(List<InformerState> states) {
-        return new LastingReadiness(() -> states, () -> 0).call();
+        return new OperatorReadinessCheck(() -> states, () -> 0).call();
     }
 
     private static boolean up(HealthCheckResponse response) {
@@ -55,7 +55,8 @@ class InformerHealthTest {
     @Test
     void a_pod_that_once_had_complete_caches_stays_ready_and_still_names_each_state() {
         AtomicReference<Phase> phase = new AtomicReference<>(Phase.CONNECTING);
-        LastingReadiness readiness = new LastingReadiness(() -> List.of(in("cache", "pods", phase.get())), () -> 0);
+        OperatorReadinessCheck readiness =
+                new OperatorReadinessCheck(() -> List.of(in("cache", "pods", phase.get())), () -> 0);
         assertFalse(up(readiness.call()));
         phase.set(Phase.WATCHING);
         assertTrue(up(readiness.call()));
@@ -70,7 +71,7 @@ class InformerHealthTest {
     void the_log_reports_an_outage_once_a_minute_and_its_end_but_no_short_gap() {
         AtomicLong seconds = new AtomicLong();
         LongPredicate away = second -> second == 10 || (second > 100 && second < 250);
-        LastingReadiness readiness = new LastingReadiness(
+        OperatorReadinessCheck readiness = new OperatorReadinessCheck(
                 () -> List.of(in("outage", "pods", away.test(seconds.get()) ? Phase.CONNECTING : Phase.WATCHING)),
                 () -> TimeUnit.SECONDS.toNanos(seconds.get()));
         try (LogTape log = new LogTape()) {

@@ -8,11 +8,11 @@ import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.memory.Topology;
 import dev.redismaintenance.operator.simulation.world.Activities;
 import dev.redismaintenance.operator.simulation.world.Owner;
-import dev.redismaintenance.operator.simulation.world.SharedNamespace;
+import dev.redismaintenance.operator.simulation.world.SimulatedNamespace;
+import dev.redismaintenance.operator.simulation.world.SimulatedStatefulSets;
+import dev.redismaintenance.operator.simulation.world.SimulatedStatefulSets.Crash;
+import dev.redismaintenance.operator.simulation.world.SimulatedStatefulSets.Template;
 import dev.redismaintenance.operator.simulation.world.WatchedCluster;
-import dev.redismaintenance.operator.simulation.world.Workloads;
-import dev.redismaintenance.operator.simulation.world.Workloads.Crash;
-import dev.redismaintenance.operator.simulation.world.Workloads.Template;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class AnyRequestTest {
 
-    private final SharedNamespace namespace = new SharedNamespace(SharedNamespace.pairs(0, 1, 1, 2, 2, 3));
+    private final SimulatedNamespace namespace = new SimulatedNamespace(SimulatedNamespace.pairs(0, 1, 1, 2, 2, 3));
     private final Activities activities = new Activities(namespace);
     private final WatchedCluster cache = namespace.cluster("cache");
 
@@ -55,7 +55,7 @@ class AnyRequestTest {
                         && cache.servers.inSync("cache-5"));
     }
 
-    private static void drain(SharedNamespace namespace, String worker, boolean withMaintenanceOfPerson) {
+    private static void drain(SimulatedNamespace namespace, String worker, boolean withMaintenanceOfPerson) {
         if (withMaintenanceOfPerson) {
             namespace.kubernetes.apply("mine", null, spec -> spec.setNodeName(worker));
         }
@@ -65,8 +65,8 @@ class AnyRequestTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void a_stalled_replica_leaves_the_worker_of_its_primary_if_the_shard_has_no_other_copy(boolean byPerson) {
-        SharedNamespace shared =
-                new SharedNamespace(Topology.of(List.of(2, 1, 1), 0).onMachine("worker-0", "cache-3"));
+        SimulatedNamespace shared =
+                new SimulatedNamespace(Topology.of(List.of(2, 1, 1), 0).onMachine("worker-0", "cache-3"));
         WatchedCluster cluster = shared.cluster("cache");
         cluster.topology.pods().forEach(pod -> cluster.servers.memory(pod, 64 << 20, 65 << 20));
         drain(shared, "worker-0", byPerson);
@@ -84,8 +84,8 @@ class AnyRequestTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void an_update_replaces_the_stopped_server_of_a_failed_shard_whose_container_still_runs(boolean byPerson) {
-        Workloads workloads = new Workloads(namespace);
-        Workloads.StatefulSet set = workloads.add(cache, Template.PLAIN);
+        SimulatedStatefulSets workloads = new SimulatedStatefulSets(namespace);
+        SimulatedStatefulSets.StatefulSet set = workloads.add(cache, Template.PLAIN);
         List.of("cache-2", "cache-5").forEach(pod -> workloads.crash(pod, Crash.CONTAINER_STAYS));
         namespace.seconds(20);
         if (byPerson) {
@@ -100,7 +100,7 @@ class AnyRequestTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void the_hold_of_a_last_copy_names_the_crashed_replica_and_the_cost_of_a_deletion(boolean byPerson) {
-        Workloads workloads = new Workloads(namespace);
+        SimulatedStatefulSets workloads = new SimulatedStatefulSets(namespace);
         workloads.add(cache, Template.PLAIN);
         cache.topology.pods().forEach(pod -> cache.servers.memory(pod, 64 << 20, 65 << 20));
         workloads.crash("cache-3", Crash.CONTAINER_ENDS);

@@ -9,9 +9,9 @@ import dev.redismaintenance.api.Mode;
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.cluster.pod.Cordon;
 import dev.redismaintenance.kubernetes.KubernetesException;
-import dev.redismaintenance.kubernetes.Machine;
+import dev.redismaintenance.kubernetes.WorkerDrainState;
 import dev.redismaintenance.memory.Topology;
-import dev.redismaintenance.operator.drains.DrainLoop;
+import dev.redismaintenance.operator.drains.AutomaticMaintenanceReconciler;
 import dev.redismaintenance.operator.drains.DrainSettings;
 import dev.redismaintenance.operator.loop.MaintenanceLoop;
 import dev.redismaintenance.operator.simulation.world.InMemoryKubernetes;
@@ -52,16 +52,18 @@ class AutomaticCordonTest {
 
     /** Ends the drain, and checks that everything is restored. */
     private void ends() throws KubernetesException {
-        DrainLoop drains = new DrainLoop(
+        AutomaticMaintenanceReconciler drains = new AutomaticMaintenanceReconciler(
                 world.kubernetes,
                 operator.memory(),
                 new DrainSettings(Set.of(DrainSettings.Trigger.values()), Duration.ZERO, Optional.empty()),
                 world.clock());
-        List<Machine> machines =
-                List.of(new Machine(NODE, cordon().unschedulable(), cordon().holders(), Optional.empty(), Set.of()));
+        List<WorkerDrainState> machines = List.of(
+                new WorkerDrainState(NODE, cordon().unschedulable(), cordon().holders(), Optional.empty(), Set.of()));
         drains.see(machines);
         drains.reconcile(
-                InMemoryKubernetes.NAMESPACE, new DrainLoop.Asking(Set.of("cache-0", "cache-4"), Set.of()), machines);
+                InMemoryKubernetes.NAMESPACE,
+                new AutomaticMaintenanceReconciler.Asking(Set.of("cache-0", "cache-4"), Set.of()),
+                machines);
         world.until(operator, "over", () -> world.kubernetes.names().isEmpty());
         assertEquals(OPEN, cordon());
         assertEquals(before, world.state());

@@ -9,10 +9,10 @@ import dev.redismaintenance.cluster.pod.Cordon;
 import dev.redismaintenance.cluster.pod.Mark;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.kubernetes.KubernetesException;
-import dev.redismaintenance.kubernetes.Machine;
+import dev.redismaintenance.kubernetes.WorkerDrainState;
 import dev.redismaintenance.memory.CallCounter;
 import dev.redismaintenance.memory.Topology;
-import dev.redismaintenance.operator.drains.DrainLoop;
+import dev.redismaintenance.operator.drains.AutomaticMaintenanceReconciler;
 import dev.redismaintenance.operator.drains.DrainSettings;
 import dev.redismaintenance.operator.loop.MaintenanceLoop;
 import dev.redismaintenance.operator.simulation.world.FaultyKubernetes;
@@ -40,27 +40,27 @@ class AutomaticTest {
             .onMachine("worker-1", "cache-1", "cache-5")
             .onMachine("worker-2", "cache-2", "cache-3"));
     private final MaintenanceLoop operator = world.operator();
-    private final DrainLoop drains = loop(operator);
+    private final AutomaticMaintenanceReconciler drains = loop(operator);
     private final Set<String> removed = new HashSet<>();
     /** The workers that this operator has cordoned for a manual maintenance in another namespace. */
     private final Set<String> heldForShop = new HashSet<>();
 
     private Set<String> asking = ALL;
 
-    private DrainLoop loop(MaintenanceLoop process) {
-        return new DrainLoop(
+    private AutomaticMaintenanceReconciler loop(MaintenanceLoop process) {
+        return new AutomaticMaintenanceReconciler(
                 world.kubernetes,
                 process.memory(),
                 new DrainSettings(Set.of(DrainSettings.Trigger.values()), Duration.ofSeconds(5), Optional.empty()),
                 world.clock());
     }
 
-    private Machine machine(String name) {
+    private WorkerDrainState machine(String name) {
         Optional<Cordon> cordon = world.kubernetes.cordon(name);
         Set<String> holders = heldForShop.contains(name)
                 ? Set.of("shop/patch")
                 : cordon.map(Cordon::holders).orElse(Set.of());
-        return new Machine(
+        return new WorkerDrainState(
                 name,
                 cordon.filter(Cordon::unschedulable).isPresent() || heldForShop.contains(name),
                 holders,
@@ -72,12 +72,16 @@ class AutomaticTest {
         second(drains);
     }
 
-    private void second(DrainLoop... loops) {
-        for (DrainLoop loop : loops) {
-            List<Machine> machines = MACHINES.stream().map(this::machine).toList();
+    private void second(AutomaticMaintenanceReconciler... loops) {
+        for (AutomaticMaintenanceReconciler loop : loops) {
+            List<WorkerDrainState> machines =
+                    MACHINES.stream().map(this::machine).toList();
             loop.see(machines);
             try {
-                loop.reconcile(InMemoryKubernetes.NAMESPACE, new DrainLoop.Asking(asking, Set.of()), machines);
+                loop.reconcile(
+                        InMemoryKubernetes.NAMESPACE,
+                        new AutomaticMaintenanceReconciler.Asking(asking, Set.of()),
+                        machines);
             } catch (KubernetesException e) {
                 throw new IllegalStateException(e);
             }
@@ -328,7 +332,9 @@ class AutomaticTest {
             second();
         }
         assertEquals(
-                Map.of(new DrainLoop.Place(InMemoryKubernetes.NAMESPACE, "worker-0"), Duration.ofSeconds(4)),
+                Map.of(
+                        new AutomaticMaintenanceReconciler.Place(InMemoryKubernetes.NAMESPACE, "worker-0"),
+                        Duration.ofSeconds(4)),
                 drains.waiting());
         until("may go", () -> drainable("cache-0") && drainable("cache-4"));
         second();
@@ -338,7 +344,7 @@ class AutomaticTest {
     @Test
     void another_process_of_the_operator_knows_whose_turn_it_is() {
         MACHINES.forEach(world.pods::cordon);
-        DrainLoop other = loop(world.operator());
+        AutomaticMaintenanceReconciler other = loop(world.operator());
         List<String> begun = new ArrayList<>();
         for (int i = 0; i < 300 && begun.size() < 4; i++) {
             second(begun.size() % 2 == 0 ? drains : other, begun.size() % 2 == 0 ? other : drains);

@@ -8,9 +8,9 @@ import dev.redismaintenance.operator.drains.AdmissionResponse;
 import dev.redismaintenance.operator.drains.Disruption;
 import dev.redismaintenance.operator.resource.DeletionRequest;
 import dev.redismaintenance.operator.simulation.world.DelayedCall;
-import dev.redismaintenance.operator.simulation.world.SharedNamespace;
+import dev.redismaintenance.operator.simulation.world.SimulatedNamespace;
+import dev.redismaintenance.operator.simulation.world.SimulatedStatefulSets;
 import dev.redismaintenance.operator.simulation.world.WatchedCluster;
-import dev.redismaintenance.operator.simulation.world.Workloads;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -19,12 +19,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A deletion or a resize of a primary waits for a failover. The primary {@code cache-0} has the replica {@code cache-3}. */
 class DeletionsTest {
-    private final SharedNamespace namespace = new SharedNamespace(SharedNamespace.pairs(0, 1, 1, 2, 2, 0));
+    private final SimulatedNamespace namespace = new SimulatedNamespace(SimulatedNamespace.pairs(0, 1, 1, 2, 2, 0));
     private final WatchedCluster cluster = namespace.cluster("cache");
-    private final Workloads workloads = new Workloads(namespace);
+    private final SimulatedStatefulSets workloads = new SimulatedStatefulSets(namespace);
 
     DeletionsTest() {
-        workloads.add(cluster, Workloads.Template.PLAIN);
+        workloads.add(cluster, SimulatedStatefulSets.Template.PLAIN);
         namespace.seconds(2);
     }
 
@@ -101,7 +101,7 @@ class DeletionsTest {
 
     @Test
     void a_primary_hands_over_while_another_shard_is_down() {
-        List.of("cache-1", "cache-4").forEach(pod -> workloads.crash(pod, Workloads.Crash.CONTAINER_ENDS));
+        List.of("cache-1", "cache-4").forEach(pod -> workloads.crash(pod, SimulatedStatefulSets.Crash.CONTAINER_ENDS));
         namespace.seconds(20);
 
         assertTrue(call("cache-0", Disruption.Kind.DELETION).hasHandedOver());

@@ -7,7 +7,7 @@ import dev.redismaintenance.api.ConditionType;
 import dev.redismaintenance.memory.CallCounter;
 import dev.redismaintenance.operator.drains.Disruption;
 import dev.redismaintenance.operator.simulation.world.Activities;
-import dev.redismaintenance.operator.simulation.world.SharedNamespace;
+import dev.redismaintenance.operator.simulation.world.SimulatedNamespace;
 import dev.redismaintenance.tier.Variants;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,13 +19,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 class DrainCostTest {
 
     private final List<CallCounter> processes = new ArrayList<>();
-    private SharedNamespace namespace;
+    private SimulatedNamespace namespace;
 
     private void start(int shards) {
         int[] workers = IntStream.range(0, 2 * shards)
                 .map(pod -> (pod / 2 + pod % 2) % 3)
                 .toArray();
-        namespace = new SharedNamespace(SharedNamespace.pairs(workers));
+        namespace = new SimulatedNamespace(SimulatedNamespace.pairs(workers));
         namespace.lives(() -> {
             processes.add(new CallCounter(0));
             return processes.get(processes.size() - 1);

@@ -10,12 +10,12 @@ import dev.redismaintenance.memory.Topology;
 import dev.redismaintenance.operator.drains.Disruption;
 import dev.redismaintenance.operator.observe.RequestOrder;
 import dev.redismaintenance.operator.resource.Children;
-import dev.redismaintenance.operator.resource.Intent;
+import dev.redismaintenance.operator.resource.MaintenanceIntent;
 import dev.redismaintenance.operator.resource.ProgressReader;
 import dev.redismaintenance.operator.resource.ProgressRecord;
 import dev.redismaintenance.operator.simulation.world.Activities;
 import dev.redismaintenance.operator.simulation.world.InMemoryKubernetes;
-import dev.redismaintenance.operator.simulation.world.SharedNamespace;
+import dev.redismaintenance.operator.simulation.world.SimulatedNamespace;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.EvictionRecord;
 import dev.redismaintenance.plan.Step;
@@ -47,7 +47,7 @@ class DrainLoopTest {
     /** A primary waits for five seconds before it sends a copy (repl-diskless-sync-delay). */
     private static final Timing DISKLESS_SYNC = new Timing(0, 1, 6, 15, 20);
 
-    private static final Topology SAMPLE = SharedNamespace.pairs(0, 1, 1, 2, 2, 0);
+    private static final Topology SAMPLE = SimulatedNamespace.pairs(0, 1, 1, 2, 2, 0);
     /**
      * The seconds that a drain may take. Each step takes one simulated second. The operator's shortest timeout is two
      * minutes, so a drain that runs into a timeout exceeds this limit.
@@ -70,7 +70,7 @@ class DrainLoopTest {
     @ParameterizedTest
     @MethodSource("loops")
     void no_drain_takes_over_four_times_as_long_as_the_first(Volumes volumes, int pause) {
-        Loop loop = new Loop(new SharedNamespace(SAMPLE), volumes, LONGEST_DRAIN);
+        Loop loop = new Loop(new SimulatedNamespace(SAMPLE), volumes, LONGEST_DRAIN);
         loop.namespace.operators.replicas(2);
 
         List<Long> seconds = Stream.of(0, 1, 2, 0, 1)
@@ -88,8 +88,8 @@ class DrainLoopTest {
             // the first numbers of java.util.Random are alike for neighbouring seeds
             Random random = new Random(new Random(seed).nextLong());
             int workers = 3 + random.nextInt(2);
-            Topology topology = workers == 3 ? SAMPLE : SharedNamespace.pairs(0, 1, 1, 2, 2, 3, 3, 0);
-            SharedNamespace namespace = new SharedNamespace(
+            Topology topology = workers == 3 ? SAMPLE : SimulatedNamespace.pairs(0, 1, 1, 2, 2, 3, 3, 0);
+            SimulatedNamespace namespace = new SimulatedNamespace(
                     Collections.nCopies(1 + random.nextInt(2), topology),
                     Flavour.values()[random.nextInt(Flavour.values().length)],
                     random.nextBoolean() ? Timing.PROMPT : Timing.SLOW);
@@ -107,14 +107,14 @@ class DrainLoopTest {
     void pods_that_stop_slowly_and_start_anywhere_stall_no_drain_and_move_no_slots() {
         SLOW_PODS.forAll(seed -> {
             Random random = new Random(new Random(seed).nextLong());
-            SharedNamespace namespace = new SharedNamespace(
+            SimulatedNamespace namespace = new SimulatedNamespace(
                     List.of(SAMPLE), Flavour.VALKEY_9, random.nextBoolean() ? Timing.SLOW : DISKLESS_SYNC);
             namespace.pods.scheduler().gracePeriod(3);
             namespace.pods.scheduler().placeAtRandom(random);
             namespace.pods.known().forEach(pod -> namespace.pods.scheduler().startsIn(pod, 1 + random.nextInt(3)));
             namespace.watchedBy((resource, decision) -> assertFalse(
                     decision instanceof Decision.Refuse
-                            && Intent.wants(resource)
+                            && MaintenanceIntent.wants(resource)
                             && !ProgressReader.is(resource, ProgressRecord.Fact.LEFT),
                     () -> resource.getMetadata().getName() + ": " + decision.message() + "\n" + namespace));
             Loop loop = new Loop(
@@ -131,7 +131,7 @@ class DrainLoopTest {
 
     @Test
     void replicas_that_share_the_worker_with_their_primaries_move_away_together() {
-        SharedNamespace namespace = new SharedNamespace(SharedNamespace.pairs(0, 0, 0, 0, 1, 2, 2, 1, 1, 2));
+        SimulatedNamespace namespace = new SimulatedNamespace(SimulatedNamespace.pairs(0, 0, 0, 0, 1, 2, 2, 1, 1, 2));
         List<String> replicas = List.of("cache-5", "cache-6");
         replicas.forEach(pod -> namespace.pods.scheduler().startsIn(pod, 20));
 
@@ -145,7 +145,7 @@ class DrainLoopTest {
 
     @Test
     void a_drain_that_was_cancelled_and_uncordoned_keeps_its_preparation_only_until_another_drain_asks() {
-        SharedNamespace namespace = new SharedNamespace(SAMPLE);
+        SimulatedNamespace namespace = new SimulatedNamespace(SAMPLE);
         namespace.pods.cordon("worker-0");
         namespace.on("worker-0").forEach(pod -> namespace.stop(pod, Disruption.Kind.EVICTION));
         namespace.within(30, "the release", () -> namespace.isReleased("worker-0"));
@@ -160,7 +160,7 @@ class DrainLoopTest {
 
     @Test
     void a_worker_that_once_lost_its_turn_gives_way_at_once_again_after_one_of_its_pods_has_left() {
-        SharedNamespace namespace = new SharedNamespace(SAMPLE);
+        SimulatedNamespace namespace = new SimulatedNamespace(SAMPLE);
         Activities activities = new Activities(namespace);
         namespace.pods.cordon("worker-0");
         namespace.on("worker-0").forEach(pod -> namespace.stop(pod, Disruption.Kind.EVICTION));
@@ -179,12 +179,12 @@ class DrainLoopTest {
     }
 
     private static final class Loop {
-        private final SharedNamespace namespace;
+        private final SimulatedNamespace namespace;
         private final int longestDrain;
         /** Maps each pod to the worker on which it ran when it was last outside any maintenance. */
         private final Map<String, String> homes = new HashMap<>();
 
-        Loop(SharedNamespace namespace, Volumes volumes, int longestDrain) {
+        Loop(SimulatedNamespace namespace, Volumes volumes, int longestDrain) {
             this.longestDrain = longestDrain;
             this.namespace = namespace;
             for (String pod : namespace.pods.known()) {
@@ -231,7 +231,7 @@ class DrainLoopTest {
 
         private void noteHomes() {
             Set<String> wanted = namespace.kubernetes.maintenances(InMemoryKubernetes.NAMESPACE).stream()
-                    .filter(m -> Intent.wants(m) && !Intent.hasNodeName(m))
+                    .filter(m -> MaintenanceIntent.wants(m) && !MaintenanceIntent.hasNodeName(m))
                     .map(m -> m.getSpec().getPodName())
                     .collect(Collectors.toSet());
             namespace.pods.known().stream()

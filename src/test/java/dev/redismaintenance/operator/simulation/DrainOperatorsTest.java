@@ -9,22 +9,22 @@ import dev.redismaintenance.ground.EmbeddedApiServer;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.LeaseState;
-import dev.redismaintenance.kubernetes.Machine;
-import dev.redismaintenance.kubernetes.client.DrainSource;
+import dev.redismaintenance.kubernetes.WorkerDrainState;
 import dev.redismaintenance.kubernetes.client.Fabric8Kubernetes;
+import dev.redismaintenance.kubernetes.client.InformerPodsAndWorkers;
 import dev.redismaintenance.kubernetes.watch.Informers;
 import dev.redismaintenance.memory.CallCounter;
 import dev.redismaintenance.memory.Topology;
-import dev.redismaintenance.operator.drains.AutomaticDrains;
-import dev.redismaintenance.operator.drains.DrainLoop;
+import dev.redismaintenance.operator.drains.AutomaticMaintenanceReconciler;
+import dev.redismaintenance.operator.drains.DrainCheckScheduler;
 import dev.redismaintenance.operator.drains.DrainSettings;
 import dev.redismaintenance.operator.loop.MaintenanceLoop;
 import dev.redismaintenance.operator.sdk.InServiceKeeper;
-import dev.redismaintenance.operator.sdk.InformerSource;
+import dev.redismaintenance.operator.sdk.InformerLifecycleEventSource;
 import dev.redismaintenance.operator.sdk.MissingPermissions;
 import dev.redismaintenance.operator.sdk.NodeMaintenanceReconciler;
 import dev.redismaintenance.operator.sdk.OperatorMetrics;
-import dev.redismaintenance.operator.sdk.PassRunner;
+import dev.redismaintenance.operator.sdk.PassQueueRunner;
 import dev.redismaintenance.operator.simulation.world.World;
 import dev.redismaintenance.operator.support.Ground;
 import dev.redismaintenance.operator.underway.NamespaceLease;
@@ -166,11 +166,11 @@ class DrainOperatorsTest {
         Kubernetes kubernetes = new Fabric8Kubernetes(client);
         seeCordon(kubernetes, NODE);
         MaintenanceLoop process = process(kubernetes);
-        DrainLoop loop = drainLoop(kubernetes, process);
-        loop.reconcile(NAMESPACE, new DrainLoop.Asking(Set.of(), Set.of()), List.of());
-        loop.see(List.of(new Machine(NODE, false, Set.of(), Optional.empty(), Set.of(NAMESPACE))));
+        AutomaticMaintenanceReconciler loop = drainLoop(kubernetes, process);
+        loop.reconcile(NAMESPACE, new AutomaticMaintenanceReconciler.Asking(Set.of(), Set.of()), List.of());
+        loop.see(List.of(new WorkerDrainState(NODE, false, Set.of(), Optional.empty(), Set.of(NAMESPACE))));
         assertFalse(process.memory().of(NAMESPACE).drains().isEmpty());
-        loop.see(List.of(new Machine(NODE, false, Set.of(), Optional.empty(), Set.of())));
+        loop.see(List.of(new WorkerDrainState(NODE, false, Set.of(), Optional.empty(), Set.of())));
         assertTrue(process.memory().of(NAMESPACE).drains().isEmpty());
     }
 
@@ -202,26 +202,29 @@ class DrainOperatorsTest {
     }
 
     private static void seeCordon(Kubernetes kubernetes, String node) throws KubernetesException {
-        see(kubernetes, List.of(new Machine(node, true, Set.of(), Optional.empty(), Set.of())));
+        see(kubernetes, List.of(new WorkerDrainState(node, true, Set.of(), Optional.empty(), Set.of())));
     }
 
     /**
      * Starts a new operator process that sees these workers, and lets the process check for drains. Both pods count as
      * annotated for automatic maintenance.
      */
-    private static void see(Kubernetes kubernetes, List<Machine> machines) throws KubernetesException {
-        DrainLoop loop = drainLoop(kubernetes, process(kubernetes));
+    private static void see(Kubernetes kubernetes, List<WorkerDrainState> machines) throws KubernetesException {
+        AutomaticMaintenanceReconciler loop = drainLoop(kubernetes, process(kubernetes));
         loop.see(machines);
         // The second check finds nothing to do, and gives up the Lease.
         for (int check = 0; check < 2; check++) {
-            loop.reconcile(NAMESPACE, new DrainLoop.Asking(Set.of("cache-0", "cache-1"), Set.of()), machines);
+            loop.reconcile(
+                    NAMESPACE,
+                    new AutomaticMaintenanceReconciler.Asking(Set.of("cache-0", "cache-1"), Set.of()),
+                    machines);
         }
     }
 
-    private static DrainLoop drainLoop(Kubernetes kubernetes, MaintenanceLoop process) {
+    private static AutomaticMaintenanceReconciler drainLoop(Kubernetes kubernetes, MaintenanceLoop process) {
         DrainSettings settings =
                 new DrainSettings(Set.of(DrainSettings.Trigger.Cordon), Duration.ZERO, Optional.empty());
-        return new DrainLoop(kubernetes, process.memory(), settings, Clock.systemUTC());
+        return new AutomaticMaintenanceReconciler(kubernetes, process.memory(), settings, Clock.systemUTC());
     }
 
     private static MaintenanceLoop process(Kubernetes kubernetes) {
@@ -233,19 +236,22 @@ class DrainOperatorsTest {
         Informers informers = new Informers(client, List.of(), true);
         Kubernetes kubernetes = new Fabric8Kubernetes(client, informers);
         MaintenanceLoop loop = process(kubernetes);
-        stopDrains = new AutomaticDrains(
-                        new DrainSource(informers), drainLoop(kubernetes, loop), loop.memory(), waiting -> {})
+        stopDrains = new DrainCheckScheduler(
+                        new InformerPodsAndWorkers(informers),
+                        drainLoop(kubernetes, loop),
+                        loop.memory(),
+                        waiting -> {})
                 .start(informers.pods()::tell);
         Operator operator = new Operator(o -> o.withKubernetesClient(client).withCloseClientOnStop(false));
         operator.register(new NodeMaintenanceReconciler(
                 loop,
-                new PassRunner(
+                new PassQueueRunner(
                         loop,
                         client,
                         new OperatorMetrics(new SimpleMeterRegistry()),
                         new MissingPermissions(kubernetes, loop.memory()),
                         2),
-                new InformerSource(informers, new InServiceKeeper(kubernetes)),
+                new InformerLifecycleEventSource(informers, new InServiceKeeper(kubernetes)),
                 timer));
         return operator;
     }

@@ -6,15 +6,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.redismaintenance.api.ConditionStatus;
 import dev.redismaintenance.api.ProtectedClusterStatus;
 import dev.redismaintenance.cluster.node.Setting;
-import dev.redismaintenance.kubernetes.StoredReport;
+import dev.redismaintenance.kubernetes.StoredProtectedCluster;
 import dev.redismaintenance.memory.Flavour;
 import dev.redismaintenance.memory.Timing;
 import dev.redismaintenance.memory.Topology;
 import dev.redismaintenance.operator.simulation.world.Activities;
 import dev.redismaintenance.operator.simulation.world.ProtectionReports;
-import dev.redismaintenance.operator.simulation.world.SharedNamespace;
+import dev.redismaintenance.operator.simulation.world.SimulatedNamespace;
+import dev.redismaintenance.operator.simulation.world.SimulatedStatefulSets;
 import dev.redismaintenance.operator.simulation.world.WatchedCluster;
-import dev.redismaintenance.operator.simulation.world.Workloads;
 import dev.redismaintenance.tier.Seeds;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,8 +45,8 @@ class DrainablePropertyTest {
     private static final class Case {
         private final Random random;
         private final List<String> workers;
-        private final SharedNamespace namespace;
-        private final Workloads workloads;
+        private final SimulatedNamespace namespace;
+        private final SimulatedStatefulSets workloads;
         private final List<String> story = new ArrayList<>();
 
         Case(long seed) {
@@ -57,11 +57,11 @@ class DrainablePropertyTest {
                     .toList();
             List<Topology> topologies =
                     Stream.generate(this::topology).limit(oneIn(4) ? 2 : 1).toList();
-            namespace = new SharedNamespace(
+            namespace = new SimulatedNamespace(
                     topologies, any(List.of(Flavour.values())), oneIn(3) ? Timing.SLOW : Timing.PROMPT);
             workers.forEach(namespace::addWorker);
-            workloads = new Workloads(namespace);
-            namespace.clusters().forEach(cluster -> workloads.add(cluster, Workloads.Template.PLAIN));
+            workloads = new SimulatedStatefulSets(namespace);
+            namespace.clusters().forEach(cluster -> workloads.add(cluster, SimulatedStatefulSets.Template.PLAIN));
             addSurroundings(new Random(new Random(~seed).nextLong()));
         }
 
@@ -115,8 +115,8 @@ class DrainablePropertyTest {
             story.add("fault " + kind + " of " + pod + " or " + shard);
             switch (kind) {
                 case 0, 1 -> pods.forEach(one -> cluster.servers.memory(one, 64 << 20, 65 << 20));
-                case 2 -> workloads.crash(pod, Workloads.Crash.CONTAINER_ENDS);
-                case 3 -> shard.forEach(one -> workloads.crash(one, Workloads.Crash.CONTAINER_ENDS));
+                case 2 -> workloads.crash(pod, SimulatedStatefulSets.Crash.CONTAINER_ENDS);
+                case 3 -> shard.forEach(one -> workloads.crash(one, SimulatedStatefulSets.Crash.CONTAINER_ENDS));
                 case 4 -> pods.forEach(one -> cluster.servers.requirePassword(one, "unknown"));
                 case 5 -> pods.forEach(one -> namespace.pods.scheduler().bind(one, namespace.pods.machineOf(one)));
                 case 6 ->
@@ -151,7 +151,7 @@ class DrainablePropertyTest {
                     .flatMap(cluster -> reports.status(cluster.name).workers().stream())
                     .filter(one -> one.name().equals(worker) && one.drainable() != ConditionStatus.True)
                     .toList();
-            List<StoredReport> verdicts = reports.reports("cache");
+            List<StoredProtectedCluster> verdicts = reports.reports("cache");
             // The verdict cannot predict whether a spare of the drained worker starts on another worker, where the
             // spare may take over a shard.
             boolean movesSpare = namespace.clusters().stream()

@@ -87,7 +87,7 @@ class EarlierVersionTest {
     @ValueSource(booleans = {true, false})
     void an_automatic_maintenance_of_498532b_goes_on_and_ends_with_the_cordon(boolean seenBeforeTheUncordon)
             throws Exception {
-        ReleasedDrain drain = new ReleasedDrain();
+        EarlierVersionDrain drain = new EarlierVersionDrain();
         World world = drain.world();
         String placement = world.cluster.placement();
         Map<String, String> settings = world.settings();
@@ -96,7 +96,9 @@ class EarlierVersionTest {
         if (seenBeforeTheUncordon) {
             MachineScene.turns(world, today, 10);
             assertEquals(
-                    "True " + Reason.InMaintenance, world.ready(ReleasedDrain.NODE), world.message(ReleasedDrain.NODE));
+                    "True " + Reason.InMaintenance,
+                    world.ready(EarlierVersionDrain.NODE),
+                    world.message(EarlierVersionDrain.NODE));
             assertEquals(List.of("n1", "n1-cache-0", "n1-cache-5"), world.kubernetes.names());
             assertEquals("no", world.cluster.setting("cache-0", Setting.REPLICA_NO_FAILOVER));
             assertEquals("no", world.cluster.setting("cache-5", Setting.REPLICA_NO_FAILOVER));

@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.redismaintenance.cluster.pod.InServiceGate;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.memory.Topology;
+import dev.redismaintenance.operator.drains.AutomaticMaintenanceReconciler;
 import dev.redismaintenance.operator.drains.Disruption;
-import dev.redismaintenance.operator.drains.DrainLoop;
 import dev.redismaintenance.operator.simulation.world.SingleCluster;
 import dev.redismaintenance.operator.simulation.world.World;
 import dev.redismaintenance.plan.machine.DrainPlanner;
@@ -204,7 +204,8 @@ class EvictionRequestsTest {
         assertTrue(
                 refusal.contains("its slots are not served until it is back") && !refusal.contains("kubectl delete"),
                 refusal);
-        DrainLoop.Place place = new DrainLoop.Place("cache", single.world.pods.machineOf("cache-0"));
+        AutomaticMaintenanceReconciler.Place place =
+                new AutomaticMaintenanceReconciler.Place("cache", single.world.pods.machineOf("cache-0"));
         assertTrue(single.waiting().get(place).compareTo(Duration.ofSeconds(25)) > 0);
         single.world.pods.label("cache-0", true);
         assertEquals(Optional.empty(), single.ask("cache-0", Disruption.Kind.EVICTION, false));

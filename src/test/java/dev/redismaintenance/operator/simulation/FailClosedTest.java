@@ -6,7 +6,7 @@ import dev.redismaintenance.api.Mode;
 import dev.redismaintenance.operator.drains.Workload;
 import dev.redismaintenance.operator.simulation.world.Activities;
 import dev.redismaintenance.operator.simulation.world.InMemoryKubernetes;
-import dev.redismaintenance.operator.simulation.world.SharedNamespace;
+import dev.redismaintenance.operator.simulation.world.SimulatedNamespace;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Test;
 class FailClosedTest {
     private static final Set<Workload> CACHE = Set.of(new Workload(InMemoryKubernetes.NAMESPACE, "cache", true));
 
-    private final SharedNamespace namespace =
-            new SharedNamespace(SharedNamespace.pairs(0, 1, 1, 2, 2, 0), SharedNamespace.pairs(3, 4, 4, 5, 5, 3));
+    private final SimulatedNamespace namespace = new SimulatedNamespace(
+            SimulatedNamespace.pairs(0, 1, 1, 2, 2, 0), SimulatedNamespace.pairs(3, 4, 4, 5, 5, 3));
 
     FailClosedTest() {
         namespace.operators.failOpen(() -> false);

@@ -13,11 +13,11 @@ import dev.redismaintenance.memory.Topology;
 import dev.redismaintenance.operator.drains.Disruption;
 import dev.redismaintenance.operator.simulation.world.Activities;
 import dev.redismaintenance.operator.simulation.world.MachineScene;
-import dev.redismaintenance.operator.simulation.world.SharedNamespace;
+import dev.redismaintenance.operator.simulation.world.SimulatedNamespace;
+import dev.redismaintenance.operator.simulation.world.SimulatedStatefulSets;
+import dev.redismaintenance.operator.simulation.world.SimulatedStatefulSets.Crash;
+import dev.redismaintenance.operator.simulation.world.SimulatedStatefulSets.Template;
 import dev.redismaintenance.operator.simulation.world.WatchedCluster;
-import dev.redismaintenance.operator.simulation.world.Workloads;
-import dev.redismaintenance.operator.simulation.world.Workloads.Crash;
-import dev.redismaintenance.operator.simulation.world.Workloads.Template;
 import dev.redismaintenance.server.ServerException;
 import dev.redismaintenance.tools.e2e.StatefulSetRules;
 import java.util.List;
@@ -34,24 +34,24 @@ import org.junit.jupiter.params.provider.ValueSource;
  * how each hold ends. The operator runs against a simulated cluster.
  */
 class HoldsTest {
-    private static final Topology PRIMARIES_FIRST = SharedNamespace.pairs(0, 1, 1, 2, 2, 0);
+    private static final Topology PRIMARIES_FIRST = SimulatedNamespace.pairs(0, 1, 1, 2, 2, 0);
     private static final Template WITH_SIDECAR = new Template("v1", true, Optional.empty(), false);
     private static final Template CURE = WITH_SIDECAR.next(Optional.empty(), true);
 
-    private SharedNamespace namespace;
+    private SimulatedNamespace namespace;
     private WatchedCluster cache;
-    private Workloads workloads;
+    private SimulatedStatefulSets workloads;
     private Activities activities;
 
     private void create(Topology topology, Flavour flavour) {
-        namespace = new SharedNamespace(List.of(topology), flavour, Timing.PROMPT);
+        namespace = new SimulatedNamespace(List.of(topology), flavour, Timing.PROMPT);
         namespace.addWorker("worker-9");
         cache = namespace.cluster("cache");
-        workloads = new Workloads(namespace);
+        workloads = new SimulatedStatefulSets(namespace);
         activities = new Activities(namespace);
     }
 
-    private Workloads.StatefulSet sample(Topology topology) {
+    private SimulatedStatefulSets.StatefulSet sample(Topology topology) {
         create(topology, Flavour.VALKEY_9);
         return workloads.add(cache, WITH_SIDECAR);
     }
@@ -91,7 +91,7 @@ class HoldsTest {
      * PodDisruptionBudget prevents the eviction of the released pod.
      */
     private void releaseReplicaOfStalledDrain() {
-        sample(SharedNamespace.pairs(0, 3, 1, 4, 2, 4));
+        sample(SimulatedNamespace.pairs(0, 3, 1, 4, 2, 4));
         cache.servers.trouble("cache-1", ServerException.Kind.Refused, "ERR max number of clients reached");
         namespace.start(activities.drainAgainstBudget("worker-3"));
         namespace.within(30, "the release", () -> namespace.isDrainable("cache-3"));
@@ -104,7 +104,7 @@ class HoldsTest {
     @ParameterizedTest
     @CsvSource({"2, CONTAINER_ENDS", "1, CONTAINER_ENDS", "2, CONTAINER_STAYS", "1, CONTAINER_STAYS"})
     void the_update_that_cures_a_crashed_shard_goes_through_without_a_person(int shard, Crash how) {
-        Workloads.StatefulSet set = sample(PRIMARIES_FIRST);
+        SimulatedStatefulSets.StatefulSet set = sample(PRIMARIES_FIRST);
         PRIMARIES_FIRST.shards().get(shard).forEach(pod -> workloads.crash(pod, how));
         namespace.seconds(10);
         set.apply(CURE);
@@ -124,7 +124,7 @@ class HoldsTest {
 
     @Test
     void the_hold_for_an_empty_dir_names_the_deletion_if_the_data_may_be_on_a_claim() {
-        Workloads.StatefulSet set = sample(Topology.of(3, 0, 0));
+        SimulatedStatefulSets.StatefulSet set = sample(Topology.of(3, 0, 0));
         workloads.crash("cache-2", Crash.CONTAINER_STAYS_WITH_DATA);
         set.apply(CURE);
         assertSays(refusalAfter(30, "cache-2"), "not in an emptyDir", "kubectl delete pod cache-2 -n cache");
@@ -135,7 +135,7 @@ class HoldsTest {
 
     @Test
     void an_empty_dir_holds_no_stopped_server_whose_shard_is_served() {
-        Workloads.StatefulSet set = sample(PRIMARIES_FIRST);
+        SimulatedStatefulSets.StatefulSet set = sample(PRIMARIES_FIRST);
         workloads.crash("cache-5", Crash.CONTAINER_STAYS_WITH_DATA);
         set.apply(CURE);
         finish();
@@ -144,7 +144,7 @@ class HoldsTest {
     @ParameterizedTest
     @CsvSource({"CONTAINER_RESTARTS", "CONTAINER_STAYS_WITH_DATA"})
     void an_update_waits_for_a_restarting_primary_whose_empty_dir_has_the_only_copy(Crash how) {
-        Workloads.StatefulSet set = sample(Topology.of(3, 0, 0));
+        SimulatedStatefulSets.StatefulSet set = sample(Topology.of(3, 0, 0));
         workloads.crash("cache-2", how);
         set.apply(CURE);
         assertSays(refusalAfter(30, "cache-2"), "Keep the volume of pod cache-2");
@@ -165,7 +165,7 @@ class HoldsTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void a_drain_takes_a_replica_whose_server_refuses_the_operator(boolean withMaintenanceOfPerson) {
-        sample(SharedNamespace.pairs(0, 3, 1, 4, 2, 4));
+        sample(SimulatedNamespace.pairs(0, 3, 1, 4, 2, 4));
         cache.servers.trouble("cache-3", ServerException.Kind.Refused, "ERR max number of clients reached");
         if (withMaintenanceOfPerson) {
             MachineScene.applyNode(namespace.world, "patch", "worker-3", spec -> {});
@@ -200,7 +200,7 @@ class HoldsTest {
 
     @Test
     void the_hold_of_a_last_live_copy_names_its_crashed_replica_whose_deletion_ends_it() {
-        Workloads.StatefulSet set = sample(primariesLast(PRIMARIES_FIRST));
+        SimulatedStatefulSets.StatefulSet set = sample(primariesLast(PRIMARIES_FIRST));
         fill();
         workloads.crash("cache-2", Crash.CONTAINER_ENDS);
         set.apply(CURE);
@@ -214,7 +214,7 @@ class HoldsTest {
 
     @Test
     void the_deletion_of_a_pod_with_the_last_copy_is_advised_only_if_its_data_is_on_its_claim() {
-        Workloads.StatefulSet set = sample(primariesLast(PRIMARIES_FIRST));
+        SimulatedStatefulSets.StatefulSet set = sample(primariesLast(PRIMARIES_FIRST));
         List.of("cache-0", "cache-3", "cache-1", "cache-4").forEach(pod -> workloads.crash(pod, Crash.CONTAINER_ENDS));
         set.apply(CURE);
 
@@ -241,9 +241,9 @@ class HoldsTest {
     @ValueSource(ints = {20, 90})
     void two_stateful_sets_that_are_updated_together_wait_for_their_replicas_and_move_no_slot(int start) {
         create(PRIMARIES_FIRST, Flavour.VALKEY_9);
-        Workloads.StatefulSet primaries =
+        SimulatedStatefulSets.StatefulSet primaries =
                 workloads.add("leader", cache, new StatefulSetRules(0, 3, 0, true, Optional.empty()), WITH_SIDECAR);
-        Workloads.StatefulSet replicas =
+        SimulatedStatefulSets.StatefulSet replicas =
                 workloads.add("follower", cache, new StatefulSetRules(3, 3, 0, true, Optional.empty()), WITH_SIDECAR);
         cache.topology.pods().forEach(pod -> namespace.pods.scheduler().startsIn(pod, start));
         List.of(primaries, replicas).forEach(set -> set.apply(CURE));
@@ -265,7 +265,7 @@ class HoldsTest {
 
     @Test
     void an_update_uses_no_empty_node_while_other_primaries_have_room() {
-        Workloads.StatefulSet set = sample(Topology.of(3, 0, 1));
+        SimulatedStatefulSets.StatefulSet set = sample(Topology.of(3, 0, 1));
         set.apply(CURE);
         namespace.within(900, "the update", () -> {
             assertTrue(cache.servers.primaryOf("cache-3").isEmpty() && !cache.ownsSlots("cache-3"));
@@ -307,7 +307,7 @@ class HoldsTest {
     @Test
     void a_role_does_not_return_to_a_newer_leader_while_the_stateful_set_of_the_followers_is_unchanged() {
         create(PRIMARIES_FIRST, Flavour.REDIS_7);
-        Workloads.StatefulSet leaders =
+        SimulatedStatefulSets.StatefulSet leaders =
                 workloads.add("leader", cache, new StatefulSetRules(0, 3, 0, true, Optional.empty()), WITH_SIDECAR);
         workloads.add("follower", cache, new StatefulSetRules(3, 3, 0, true, Optional.empty()), WITH_SIDECAR);
 
@@ -323,13 +323,16 @@ class HoldsTest {
 
     @Test
     void a_replica_that_cannot_copy_after_a_rollback_is_named_with_both_versions() {
-        Workloads.StatefulSet set = sample(PRIMARIES_FIRST);
+        SimulatedStatefulSets.StatefulSet set = sample(PRIMARIES_FIRST);
         namespace.neverReplicates("cache-5");
         set.apply(CURE);
         namespace.within(60, "the replacement", () -> namespace.wasEvicted("cache-5"));
         cache.servers.update("cache-5", Flavour.VALKEY_8);
         assertSays(
-                statusBehind(refusalAfter(100, "cache-4")), "cache-5 runs valkey 8", "cache-2 runs valkey 9", "hash fields expire");
+                statusBehind(refusalAfter(100, "cache-4")),
+                "cache-5 runs valkey 8",
+                "cache-2 runs valkey 9",
+                "hash fields expire");
     }
 
     @ParameterizedTest
@@ -337,11 +340,15 @@ class HoldsTest {
     void a_new_password_stops_the_update_at_its_first_pod_until_the_named_commands_have_run(String secret) {
         create(PRIMARIES_FIRST, Flavour.VALKEY_9);
         namespace.kubernetes.putSecret("login", Map.of("password", "old"));
-        Workloads.StatefulSet set = workloads.add(cache, new Template("v1", false, Optional.of("login"), false));
+        SimulatedStatefulSets.StatefulSet set =
+                workloads.add(cache, new Template("v1", false, Optional.of("login"), false));
         namespace.second();
         namespace.kubernetes.putSecret(secret, Map.of("password", "new"));
         set.apply(set.first.next(Optional.of(secret), false));
-        assertSays(statusBehind(refusalAfter(100, "cache-4")), "cache-5 and the other servers cannot replicate, because their passwords differ", "ACL SETUSER");
+        assertSays(
+                statusBehind(refusalAfter(100, "cache-4")),
+                "cache-5 and the other servers cannot replicate, because their passwords differ",
+                "ACL SETUSER");
         assertEquals(List.of("cache-5"), namespace.pods.scheduler().evictions());
         workloads.acceptNewPassword("cache-4");
         finish();
@@ -373,8 +380,8 @@ class HoldsTest {
 
     @Test
     void a_return_that_stalls_in_one_cluster_does_not_hold_the_next_drain_of_that_worker_in_another() {
-        namespace =
-                new SharedNamespace(SharedNamespace.pairs(0, 3, 1, 4, 2, 4), SharedNamespace.pairs(0, 3, 1, 4, 2, 4));
+        namespace = new SimulatedNamespace(
+                SimulatedNamespace.pairs(0, 3, 1, 4, 2, 4), SimulatedNamespace.pairs(0, 3, 1, 4, 2, 4));
         activities = new Activities(namespace);
         namespace.neverReplicates("queue-0");
         namespace.pods.scheduler().bind("cache-0", "worker-0");

@@ -7,7 +7,7 @@ import dev.redismaintenance.api.ConditionStatus;
 import dev.redismaintenance.api.ConditionType;
 import dev.redismaintenance.memory.Topology;
 import dev.redismaintenance.operator.simulation.world.Activities;
-import dev.redismaintenance.operator.simulation.world.SharedNamespace;
+import dev.redismaintenance.operator.simulation.world.SimulatedNamespace;
 import dev.redismaintenance.operator.simulation.world.WatchedCluster;
 import dev.redismaintenance.server.ServerException;
 import java.util.List;
@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** A cluster in trouble delays no other cluster of its namespace. */
 class IndependentClustersTest {
-    private static final Topology SAMPLE = SharedNamespace.pairs(0, 2, 1, 0, 2, 1);
+    private static final Topology SAMPLE = SimulatedNamespace.pairs(0, 2, 1, 0, 2, 1);
 
     /** The problems that keep the cluster {@code queue} from releasing worker-0. */
     enum Trouble {
@@ -30,7 +30,7 @@ class IndependentClustersTest {
 
     @Test
     void a_stuck_update_holds_no_update_of_another_cluster() {
-        SharedNamespace namespace = withStuckUpdate();
+        SimulatedNamespace namespace = withStuckUpdate();
         WatchedCluster healthy = namespace.cluster("cache");
 
         namespace.start(new Activities(namespace).update(healthy));
@@ -45,15 +45,15 @@ class IndependentClustersTest {
 
     @Test
     void a_stuck_update_holds_no_eviction_of_another_cluster() {
-        SharedNamespace namespace = withStuckUpdate();
+        SimulatedNamespace namespace = withStuckUpdate();
 
         namespace.start(new Activities(namespace).evict(List.of("cache-0"), Activities.RETRY));
 
         namespace.within(25, "the primary is evicted", () -> namespace.wasEvicted("cache-0"));
     }
 
-    private static SharedNamespace withStuckUpdate() {
-        SharedNamespace namespace = new SharedNamespace(SAMPLE, SAMPLE);
+    private static SimulatedNamespace withStuckUpdate() {
+        SimulatedNamespace namespace = new SimulatedNamespace(SAMPLE, SAMPLE);
         namespace.neverReplicates("queue-5");
         namespace.start(new Activities(namespace).update(namespace.cluster("queue")));
         namespace.within(30, "the update begins", () -> namespace.wasEvicted("queue-5"));
@@ -64,7 +64,7 @@ class IndependentClustersTest {
     @ParameterizedTest
     @EnumSource
     void a_drain_evicts_the_pods_of_a_healthy_cluster_and_holds_those_of_one_in_trouble(Trouble trouble) {
-        SharedNamespace namespace = with(trouble);
+        SimulatedNamespace namespace = with(trouble);
 
         namespace.start(new Activities(namespace).drain("worker-0"));
 
@@ -82,7 +82,7 @@ class IndependentClustersTest {
     @ParameterizedTest
     @EnumSource
     void a_manual_maintenance_changes_nothing_if_one_cluster_of_the_worker_is_in_trouble(Trouble trouble) {
-        SharedNamespace namespace = with(trouble);
+        SimulatedNamespace namespace = with(trouble);
 
         namespace.kubernetes.apply("patch", null, spec -> spec.setNodeName("worker-0"));
         namespace.seconds(60);
@@ -97,11 +97,11 @@ class IndependentClustersTest {
         namespace.clusters().forEach(cluster -> assertEquals(List.of(), cluster.servers.changes()));
     }
 
-    private static SharedNamespace with(Trouble trouble) {
+    private static SimulatedNamespace with(Trouble trouble) {
         if (trouble == Trouble.ONLY_COPY) {
-            return new SharedNamespace(SAMPLE, Topology.of(1, 0, 0));
+            return new SimulatedNamespace(SAMPLE, Topology.of(1, 0, 0));
         }
-        SharedNamespace namespace = new SharedNamespace(SAMPLE, SAMPLE);
+        SimulatedNamespace namespace = new SimulatedNamespace(SAMPLE, SAMPLE);
         WatchedCluster queue = namespace.cluster("queue");
         ServerException.Kind kind = trouble == Trouble.UNREACHABLE
                 ? ServerException.Kind.Unreachable

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.redismaintenance.memory.CallCounter;
 import dev.redismaintenance.operator.simulation.world.Activities;
-import dev.redismaintenance.operator.simulation.world.SharedNamespace;
+import dev.redismaintenance.operator.simulation.world.SimulatedNamespace;
 import dev.redismaintenance.tier.Tier;
 import java.util.List;
 import java.util.Set;
@@ -79,8 +79,8 @@ class KilledInSharedNamespaceTest {
     }
 
     private static void drainBoth(CallCounter first) {
-        SharedNamespace namespace =
-                new SharedNamespace(SharedNamespace.pairs(0, 2, 1, 3, 2, 3), SharedNamespace.pairs(0, 1, 2, 3, 3, 2));
+        SimulatedNamespace namespace = new SimulatedNamespace(
+                SimulatedNamespace.pairs(0, 2, 1, 3, 2, 3), SimulatedNamespace.pairs(0, 1, 2, 3, 3, 2));
         namespace.pods.known().forEach(pod -> namespace.pods.scheduler().bind(pod, namespace.pods.machineOf(pod)));
         namespace.lives(() -> first.isCut() ? new CallCounter(0) : first);
         List<String> before = placements(namespace);
@@ -96,7 +96,7 @@ class KilledInSharedNamespaceTest {
                 namespace.pods.scheduler().evictions().stream().sorted().toList());
     }
 
-    private static List<String> placements(SharedNamespace namespace) {
+    private static List<String> placements(SimulatedNamespace namespace) {
         return namespace.clusters().stream()
                 .map(cluster -> cluster.servers.placement())
                 .toList();

@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.redismaintenance.cluster.node.Setting;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.memory.Topology;
-import dev.redismaintenance.operator.protection.MissedHandovers;
+import dev.redismaintenance.operator.protection.MissedHandoverReporter;
 import dev.redismaintenance.operator.simulation.world.ProtectionReports;
-import dev.redismaintenance.operator.simulation.world.SharedNamespace;
+import dev.redismaintenance.operator.simulation.world.SimulatedNamespace;
+import dev.redismaintenance.operator.simulation.world.SimulatedStatefulSets;
 import dev.redismaintenance.operator.simulation.world.WatchedCluster;
-import dev.redismaintenance.operator.simulation.world.Workloads;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -22,15 +22,15 @@ import org.junit.jupiter.params.provider.CsvSource;
  * test reports the changes of pods in place of the informer.
  */
 class MissedHandoversTest {
-    private final SharedNamespace namespace = new SharedNamespace(Topology.of(3, 1, 1));
+    private final SimulatedNamespace namespace = new SimulatedNamespace(Topology.of(3, 1, 1));
     private final WatchedCluster cache = namespace.cluster("cache");
-    private final Workloads workloads = new Workloads(namespace);
+    private final SimulatedStatefulSets workloads = new SimulatedStatefulSets(namespace);
     private final ProtectionReports reports;
-    private final MissedHandovers missed;
+    private final MissedHandoverReporter missed;
     private int counted;
 
     MissedHandoversTest() {
-        workloads.add(cache, Workloads.Template.PLAIN);
+        workloads.add(cache, SimulatedStatefulSets.Template.PLAIN);
         namespace.seconds(5);
         reports = new ProtectionReports(namespace).monitor(true);
         missed = reports.missedHandovers(() -> counted++);
@@ -74,7 +74,7 @@ class MissedHandoversTest {
 
     @Test
     void a_primary_that_crashes_and_is_then_deleted_counts_once() {
-        watch("cache-1", () -> workloads.crash("cache-1", Workloads.Crash.CONTAINER_ENDS), 30);
+        watch("cache-1", () -> workloads.crash("cache-1", SimulatedStatefulSets.Crash.CONTAINER_ENDS), 30);
         watch("cache-1", () -> delete("cache-1"), 30);
 
         assertEquals(1, counted);
@@ -84,7 +84,7 @@ class MissedHandoversTest {
     @CsvSource({"cache-1, 1", "cache-4, 0", "cache-6, 0"})
     void a_failed_worker_counts_for_its_primary_although_a_replica_was_elected_long_before(String name, int expected) {
         PodFacts ready = namespace.pods.find(name).orElseThrow();
-        workloads.crash(name, Workloads.Crash.CONTAINER_STAYS);
+        workloads.crash(name, SimulatedStatefulSets.Crash.CONTAINER_STAYS);
         namespace.seconds(45);
 
         missed.changed("cache", ready, namespace.pods.find(name));
@@ -103,7 +103,7 @@ class MissedHandoversTest {
     @Test
     void a_replica_counts_if_it_was_the_last_copy() {
         cache.servers.configure("cache-4", Setting.REPLICA_NO_FAILOVER, "yes");
-        workloads.crash("cache-1", Workloads.Crash.CONTAINER_ENDS);
+        workloads.crash("cache-1", SimulatedStatefulSets.Crash.CONTAINER_ENDS);
         namespace.seconds(30);
 
         watch("cache-4", () -> delete("cache-4"), 5);

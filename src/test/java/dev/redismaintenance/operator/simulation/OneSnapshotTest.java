@@ -13,7 +13,7 @@ import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.operator.observe.ClusterOverview;
 import dev.redismaintenance.operator.simulation.world.Activities;
 import dev.redismaintenance.operator.simulation.world.InMemoryKubernetes;
-import dev.redismaintenance.operator.simulation.world.SharedNamespace;
+import dev.redismaintenance.operator.simulation.world.SimulatedNamespace;
 import dev.redismaintenance.operator.simulation.world.WatchedCluster;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.snapshot.Snapshot;
@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests a drain of the second worker of cache-0. An earlier drain has moved that primary there from worker-0. */
 class OneSnapshotTest {
 
-    private final SharedNamespace namespace = new SharedNamespace(SharedNamespace.pairs(0, 1, 1, 2, 2, 0));
+    private final SimulatedNamespace namespace = new SimulatedNamespace(SimulatedNamespace.pairs(0, 1, 1, 2, 2, 0));
     private final Activities activities = new Activities(namespace);
     private final WatchedCluster cache = namespace.cluster("cache");
 

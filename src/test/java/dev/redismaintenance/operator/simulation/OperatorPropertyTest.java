@@ -3,10 +3,10 @@ package dev.redismaintenance.operator.simulation;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.redismaintenance.operator.simulation.generator.CoverageGoal;
 import dev.redismaintenance.operator.simulation.generator.Findings;
 import dev.redismaintenance.operator.simulation.generator.GeneratedCase;
 import dev.redismaintenance.operator.simulation.generator.Rule;
-import dev.redismaintenance.operator.simulation.generator.State;
 import dev.redismaintenance.tier.Seeds;
 import java.util.List;
 import java.util.Queue;
@@ -156,7 +156,7 @@ class OperatorPropertyTest {
 
     private static final Seeds SEEDS = new Seeds(3_000_001, 500, FAILED_ONCE, SMALLEST_SAMPLE);
 
-    /** Each {@link State} must be reached in at least one of this many cases, and at least once. */
+    /** Each {@link CoverageGoal} must be reached in at least one of this many cases, and at least once. */
     private static final int RAREST = 50;
 
     /**
@@ -172,7 +172,7 @@ class OperatorPropertyTest {
 
     @Test
     void whatever_happens_the_operator_keeps_every_rule_and_is_no_worse_than_none() {
-        Queue<Set<State>> reached = new ConcurrentLinkedQueue<>();
+        Queue<Set<CoverageGoal>> reached = new ConcurrentLinkedQueue<>();
         SEEDS.forAll(seed -> {
             Findings findings = GeneratedCase.run(seed);
             reached.add(findings.reached());
@@ -185,7 +185,7 @@ class OperatorPropertyTest {
         });
         if (reached.size() >= SMALLEST_SAMPLE) {
             long least = Math.max(1, reached.size() / RAREST);
-            List<State> rare = Stream.of(State.values())
+            List<CoverageGoal> rare = Stream.of(CoverageGoal.values())
                     .filter(state -> reached.stream()
                                     .filter(states -> states.contains(state))
                                     .count()

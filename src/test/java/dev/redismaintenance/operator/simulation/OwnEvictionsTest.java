@@ -26,9 +26,9 @@ import dev.redismaintenance.memory.Topology;
 import dev.redismaintenance.operator.loop.MaintenanceLoop;
 import dev.redismaintenance.operator.loop.OperatorSettings;
 import dev.redismaintenance.operator.loop.Pace;
-import dev.redismaintenance.operator.resource.Automatic;
-import dev.redismaintenance.operator.resource.EvictionNotes;
-import dev.redismaintenance.operator.resource.GoingHomeNotes;
+import dev.redismaintenance.operator.resource.AutomaticMaintenance;
+import dev.redismaintenance.operator.resource.EvictionsAnnotation;
+import dev.redismaintenance.operator.resource.MoveBackAnnotation;
 import dev.redismaintenance.operator.simulation.world.InMemoryKubernetes;
 import dev.redismaintenance.operator.simulation.world.World;
 import dev.redismaintenance.operator.underway.NamespaceLease;
@@ -128,7 +128,7 @@ class OwnEvictionsTest {
         world.pods.cordon(NODE);
         NodeMaintenance m = new NodeMaintenance();
         m.setMetadata(ApiCalls.named(InMemoryKubernetes.NAMESPACE, NAME)
-                .addToLabels(Automatic.LABEL, "true")
+                .addToLabels(AutomaticMaintenance.LABEL, "true")
                 .build());
         m.setSpec(new NodeMaintenanceSpec());
         m.getSpec().setNodeName(NODE);
@@ -283,8 +283,8 @@ class OwnEvictionsTest {
         String uid = world.pods.find("cache-0").orElseThrow().uid();
 
         world.kubernetes.annotateMaintenance(
-                worker, EvictionNotes.ANNOTATION, purpose + "/cache-0/" + uid + "/" + Instant.EPOCH);
-        world.kubernetes.annotateMaintenance(worker, GoingHomeNotes.ANNOTATION, uid);
+                worker, EvictionsAnnotation.ANNOTATION, purpose + "/cache-0/" + uid + "/" + Instant.EPOCH);
+        world.kubernetes.annotateMaintenance(worker, MoveBackAnnotation.ANNOTATION, uid);
 
         waitFor(Duration.ofSeconds(30));
 

@@ -17,7 +17,7 @@ import dev.redismaintenance.memory.Topology;
 import dev.redismaintenance.operator.simulation.world.Activities;
 import dev.redismaintenance.operator.simulation.world.Activity;
 import dev.redismaintenance.operator.simulation.world.Owner;
-import dev.redismaintenance.operator.simulation.world.SharedNamespace;
+import dev.redismaintenance.operator.simulation.world.SimulatedNamespace;
 import dev.redismaintenance.operator.simulation.world.WatchedCluster;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.server.ServerException;
@@ -35,10 +35,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The operator repairs what a restart has caused, and leaves alone what the cluster's owner does to a running server. */
 class OwnersChangesTest {
-    private static final Topology THREE_WORKERS = SharedNamespace.pairs(0, 1, 1, 2, 2, 0);
+    private static final Topology THREE_WORKERS = SimulatedNamespace.pairs(0, 1, 1, 2, 2, 0);
 
     private final List<String> endings = new ArrayList<>();
-    private SharedNamespace namespace;
+    private SimulatedNamespace namespace;
     private WatchedCluster cache;
     private Owner owner;
 
@@ -49,7 +49,7 @@ class OwnersChangesTest {
     }
 
     private void begin(Topology topology, Flavour flavour, Volume volume) {
-        namespace = new SharedNamespace(List.of(topology), flavour, Timing.PROMPT);
+        namespace = new SimulatedNamespace(List.of(topology), flavour, Timing.PROMPT);
         cache = namespace.cluster("cache");
         owner = new Owner(cache);
         if (volume != Volume.NETWORK) {

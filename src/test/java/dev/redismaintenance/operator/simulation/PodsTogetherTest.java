@@ -7,7 +7,7 @@ import dev.redismaintenance.memory.Flavour;
 import dev.redismaintenance.memory.Timing;
 import dev.redismaintenance.memory.Topology;
 import dev.redismaintenance.operator.simulation.world.Activities;
-import dev.redismaintenance.operator.simulation.world.SharedNamespace;
+import dev.redismaintenance.operator.simulation.world.SimulatedNamespace;
 import dev.redismaintenance.operator.simulation.world.WatchedCluster;
 import java.util.List;
 import java.util.Set;
@@ -31,13 +31,13 @@ class PodsTogetherTest {
     private static final int TURNS = 2 * FAILOVERS + 12;
 
     /** Returns 15 shards on three workers. Each worker has five primaries and five replicas. */
-    private static SharedNamespace thirtyPods() {
-        return new SharedNamespace(SharedNamespace.pairs(
+    private static SimulatedNamespace thirtyPods() {
+        return new SimulatedNamespace(SimulatedNamespace.pairs(
                 IntStream.range(0, 30).map(i -> (i / 2 + i % 2) % 3).toArray()));
     }
 
     /** Starts an automatic or a manual maintenance of the worker, and returns its name. No pod is evicted. */
-    private static String begin(SharedNamespace namespace, boolean automatic) {
+    private static String begin(SimulatedNamespace namespace, boolean automatic) {
         if (automatic) {
             namespace.start(new Activities(namespace).drainAgainstBudget(WORKER));
             return WORKER;
@@ -49,7 +49,7 @@ class PodsTogetherTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void ten_pods_get_their_resources_at_once(boolean automatic) {
-        SharedNamespace namespace = thirtyPods();
+        SimulatedNamespace namespace = thirtyPods();
         begin(namespace, automatic);
 
         namespace.within(
@@ -61,7 +61,7 @@ class PodsTogetherTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void ten_pods_are_released_in_the_turns_of_their_failovers_and_a_few_more(boolean automatic) {
-        SharedNamespace namespace = thirtyPods();
+        SimulatedNamespace namespace = thirtyPods();
         String name = begin(namespace, automatic);
 
         namespace.within(TURNS, "the worker is released", () -> namespace.isReleased(name));
@@ -71,7 +71,7 @@ class PodsTogetherTest {
 
     @Test
     void ten_pods_return_in_the_turns_of_their_failovers_and_a_few_more() {
-        SharedNamespace namespace = thirtyPods();
+        SimulatedNamespace namespace = thirtyPods();
         WatchedCluster cluster = namespace.cluster("cache");
         String before = cluster.servers.placement();
         String name = begin(namespace, false);
@@ -87,7 +87,7 @@ class PodsTogetherTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void no_pod_is_drainable_while_a_failover_of_a_sibling_is_still_to_come(boolean automatic) {
-        SharedNamespace namespace = thirtyPods();
+        SimulatedNamespace namespace = thirtyPods();
         begin(namespace, automatic);
 
         namespace.within(
@@ -103,7 +103,7 @@ class PodsTogetherTest {
         return Topology.of(replicas, spares).onMachine(WORKER, "cache-0", "cache-1", "cache-2");
     }
 
-    private static List<String> primariesOnWorker(SharedNamespace namespace) {
+    private static List<String> primariesOnWorker(SimulatedNamespace namespace) {
         return namespace.on(WORKER).stream()
                 .filter(namespace.cluster("cache")::ownsSlots)
                 .toList();
@@ -112,7 +112,7 @@ class PodsTogetherTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 2})
     void a_slot_migration_does_not_hold_back_the_handovers_of_other_shards(int bare) {
-        SharedNamespace namespace = new SharedNamespace(withBareShard(bare, 0));
+        SimulatedNamespace namespace = new SimulatedNamespace(withBareShard(bare, 0));
         namespace.moves.pause();
         String name = begin(namespace, false);
         try {
@@ -131,7 +131,8 @@ class PodsTogetherTest {
     @ValueSource(ints = {0, 2})
     void the_copy_to_a_spare_does_not_hold_back_the_handovers_of_other_shards(int bare) {
         Timing slowCopies = new Timing(0, 1, 3 * TURNS, 4, 10);
-        SharedNamespace namespace = new SharedNamespace(List.of(withBareShard(bare, 1)), Flavour.VALKEY_9, slowCopies);
+        SimulatedNamespace namespace =
+                new SimulatedNamespace(List.of(withBareShard(bare, 1)), Flavour.VALKEY_9, slowCopies);
         WatchedCluster cluster = namespace.cluster("cache");
         String spare = cluster.topology.spares().get(0);
         String name = begin(namespace, false);
@@ -149,7 +150,7 @@ class PodsTogetherTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void a_pod_that_has_left_and_does_not_start_delays_no_handover_of_another_shard(boolean automatic) {
-        SharedNamespace namespace = new SharedNamespace(Topology.of(3, 1, 0));
+        SimulatedNamespace namespace = new SimulatedNamespace(Topology.of(3, 1, 0));
         Activities activities = new Activities(namespace);
         namespace.addWorker("new-0");
         namespace.neverStarts("cache-0");

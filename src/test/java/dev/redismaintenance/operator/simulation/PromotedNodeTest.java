@@ -164,6 +164,8 @@ class PromotedNodeTest {
         world.untilReady(operator, "patch", Reason.InMaintenance);
         world.cluster.kill("cache-4");
         world.until(operator, "refused", () -> world.ready("patch").equals("False " + Reason.UndoneByOthers));
-        assertTrue(world.message("patch").contains("unless the other node of its shard keeps failing"), world.message("patch"));
+        assertTrue(
+                world.message("patch").contains("unless the other node of its shard keeps failing"),
+                world.message("patch"));
     }
 }

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.redismaintenance.api.ProtectedClusterStatus;
-import dev.redismaintenance.kubernetes.EvictionProbe;
+import dev.redismaintenance.kubernetes.DryRunEvictionResult;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.WebhookScope;
 import dev.redismaintenance.memory.Topology;
@@ -13,9 +13,9 @@ import dev.redismaintenance.metrics.Metric;
 import dev.redismaintenance.metrics.Sample;
 import dev.redismaintenance.operator.simulation.world.Activities;
 import dev.redismaintenance.operator.simulation.world.ProtectionReports;
-import dev.redismaintenance.operator.simulation.world.SharedNamespace;
+import dev.redismaintenance.operator.simulation.world.SimulatedNamespace;
+import dev.redismaintenance.operator.simulation.world.SimulatedStatefulSets;
 import dev.redismaintenance.operator.simulation.world.WatchedCluster;
-import dev.redismaintenance.operator.simulation.world.Workloads;
 import dev.redismaintenance.server.ServerException;
 import dev.redismaintenance.tools.e2e.StatefulSetRules;
 import java.util.List;
@@ -27,17 +27,17 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests what a ProtectedCluster reports, and when. The monitor runs against simulated servers. */
 class ProtectedClustersTest {
-    private static final Topology SAMPLE = SharedNamespace.pairs(0, 1, 1, 2, 2, 0);
+    private static final Topology SAMPLE = SimulatedNamespace.pairs(0, 1, 1, 2, 2, 0);
     private static final String PROTECTED = "Protected";
     private static final String DRAINABLE = "Drainable";
     private static final int FIVE_MINUTES = 300;
 
-    private SharedNamespace namespace;
+    private SimulatedNamespace namespace;
     private WatchedCluster cache;
     private ProtectionReports reports;
 
     private void start(boolean webhook, Topology... topologies) {
-        namespace = new SharedNamespace(topologies);
+        namespace = new SimulatedNamespace(topologies);
         cache = namespace.cluster("cache");
         namespace.seconds(5);
         reports = new ProtectionReports(namespace).monitor(webhook);
@@ -166,10 +166,11 @@ class ProtectedClustersTest {
         "false, NOT_HELD, NO_CONFIGURATION, False NoWebhookOrBudget"
     })
     void a_pod_that_nothing_holds_is_reported_once_with_its_cause_until_that_is_fixed(
-            boolean webhook, EvictionProbe.Answer answer, WebhookScope scope, String verdict) {
+            boolean webhook, DryRunEvictionResult.Answer answer, WebhookScope scope, String verdict) {
         start(webhook, SAMPLE);
-        EvictionProbe.Answer held =
-                webhook ? EvictionProbe.Answer.HELD_BY_WEBHOOK : EvictionProbe.Answer.HELD_BY_CLOSED_BUDGET;
+        DryRunEvictionResult.Answer held = webhook
+                ? DryRunEvictionResult.Answer.HELD_BY_WEBHOOK
+                : DryRunEvictionResult.Answer.HELD_BY_CLOSED_BUDGET;
         reports.answer = held;
         await(2, PROTECTED, webhook ? "True HeldByWebhook" : "True HeldByBudget");
         assertEquals(webhook ? 1 : 6, reports.probed.size());
@@ -192,9 +193,9 @@ class ProtectedClustersTest {
     @Test
     void a_webhook_that_is_still_starting_gives_no_warning() {
         start(true, SAMPLE);
-        reports.answer = EvictionProbe.Answer.NOT_HELD;
+        reports.answer = DryRunEvictionResult.Answer.NOT_HELD;
         namespace.seconds(20);
-        reports.answer = EvictionProbe.Answer.HELD_BY_WEBHOOK;
+        reports.answer = DryRunEvictionResult.Answer.HELD_BY_WEBHOOK;
         await(5, PROTECTED, "True HeldByWebhook");
         assertEquals(List.of(), warnings());
     }
@@ -254,14 +255,17 @@ class ProtectedClustersTest {
 
     private void startWithTwoSets() {
         start(true, SAMPLE);
-        Workloads workloads = new Workloads(namespace);
+        SimulatedStatefulSets workloads = new SimulatedStatefulSets(namespace);
         workloads.add(
-                "cache-leader", cache, new StatefulSetRules(0, 3, 0, true, Optional.empty()), Workloads.Template.PLAIN);
+                "cache-leader",
+                cache,
+                new StatefulSetRules(0, 3, 0, true, Optional.empty()),
+                SimulatedStatefulSets.Template.PLAIN);
         workloads.add(
                 "cache-follower",
                 cache,
                 new StatefulSetRules(3, 3, 0, true, Optional.empty()),
-                Workloads.Template.PLAIN);
+                SimulatedStatefulSets.Template.PLAIN);
     }
 
     @Test

@@ -5,13 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.redismaintenance.ground.EmbeddedApiServer;
 import dev.redismaintenance.kubernetes.Kubernetes;
-import dev.redismaintenance.kubernetes.client.DrainSource;
 import dev.redismaintenance.kubernetes.client.Fabric8Kubernetes;
+import dev.redismaintenance.kubernetes.client.InformerPodsAndWorkers;
 import dev.redismaintenance.kubernetes.pod.AutomaticOptIn;
 import dev.redismaintenance.kubernetes.watch.Informers;
 import dev.redismaintenance.memory.Topology;
-import dev.redismaintenance.operator.drains.AutomaticDrains;
-import dev.redismaintenance.operator.drains.DrainLoop;
+import dev.redismaintenance.operator.drains.AutomaticMaintenanceReconciler;
+import dev.redismaintenance.operator.drains.DrainCheckScheduler;
 import dev.redismaintenance.operator.drains.DrainSettings;
 import dev.redismaintenance.operator.memory.OperatorMemory;
 import dev.redismaintenance.operator.simulation.world.World;
@@ -59,12 +59,15 @@ class QuietDrainsTest {
                     .create();
             Informers informers = new Informers(client, List.of(), true);
             Kubernetes kubernetes = new Fabric8Kubernetes(client, informers);
-            DrainSource source = new DrainSource(informers);
+            InformerPodsAndWorkers source = new InformerPodsAndWorkers(informers);
             OperatorMemory memory = new World(Topology.of(3, 0, 0)).operator().memory();
             DrainSettings settings =
                     new DrainSettings(Set.of(DrainSettings.Trigger.values()), Duration.ZERO, Optional.empty());
-            AutomaticDrains drains = new AutomaticDrains(
-                    source, new DrainLoop(kubernetes, memory, settings, Clock.systemUTC()), memory, waiting -> {});
+            DrainCheckScheduler drains = new DrainCheckScheduler(
+                    source,
+                    new AutomaticMaintenanceReconciler(kubernetes, memory, settings, Clock.systemUTC()),
+                    memory,
+                    waiting -> {});
             informers.start(List::of, (namespace, pod) -> {}, PATIENCE);
             try {
                 int reads = requests.reads();
@@ -79,7 +82,7 @@ class QuietDrainsTest {
                                 .build());
                 Awaitility.await("the annotation")
                         .atMost(PATIENCE)
-                        .until(() -> !source.askingSets().isEmpty());
+                        .until(() -> !source.optedInStatefulSets().isEmpty());
                 drains.check();
                 assertTrue(
                         requests.questions().contains("/api/v1/namespaces/cache/pods"), requests.questions()::toString);

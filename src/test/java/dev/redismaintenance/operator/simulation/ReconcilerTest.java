@@ -18,7 +18,7 @@ import dev.redismaintenance.operator.memory.WorkItem;
 import dev.redismaintenance.operator.sdk.MissingPermissions;
 import dev.redismaintenance.operator.sdk.NodeMaintenanceReconciler;
 import dev.redismaintenance.operator.sdk.OperatorMetrics;
-import dev.redismaintenance.operator.sdk.PassRunner;
+import dev.redismaintenance.operator.sdk.PassQueueRunner;
 import dev.redismaintenance.operator.simulation.world.FaultyKubernetes;
 import dev.redismaintenance.operator.simulation.world.FaultyKubernetes.Fault;
 import dev.redismaintenance.operator.simulation.world.World;
@@ -80,7 +80,7 @@ class ReconcilerTest {
             NodeMaintenance old = maintenances.get("patch").orElseThrow();
             maintenances.delete("patch");
             maintenances.awaitGone("patch");
-            PassRunner passes = passes(new World(Topology.of(3, 1, 0)).operator(), client, new SimpleMeterRegistry());
+            PassQueueRunner passes = passes(new World(Topology.of(3, 1, 0)).operator(), client, new SimpleMeterRegistry());
             passes.removeFinalizer(old);
             maintenances.on("patch", "cache-1");
             client.resource(maintenances.get("patch").orElseThrow()).edit(m -> {
@@ -104,7 +104,7 @@ class ReconcilerTest {
         WorkItem item = loop.itemOf(world.kubernetes.get("patch").orElseThrow());
         SimpleMeterRegistry registry = new SimpleMeterRegistry();
         try (EmbeddedApiServer api = EmbeddedApiServer.start(); KubernetesClient client = api.client()) {
-            PassRunner passes = passes(loop, client, registry);
+            PassQueueRunner passes = passes(loop, client, registry);
             Counter failed = registry.get(Metric.RECONCILIATIONS.text()).tag("outcome", "Failed").counter();
             assertEquals(Optional.empty(), passes.run(item), "nothing begins before the SDK has set the finalizer");
             world.kubernetes.addFinalizer("patch", NodeMaintenanceReconciler.FINALIZER);
@@ -118,9 +118,9 @@ class ReconcilerTest {
         }
     }
 
-    private static PassRunner passes(MaintenanceLoop loop, KubernetesClient client, SimpleMeterRegistry registry) {
+    private static PassQueueRunner passes(MaintenanceLoop loop, KubernetesClient client, SimpleMeterRegistry registry) {
         MissingPermissions missing = new MissingPermissions(new Fabric8Kubernetes(client), loop.memory());
-        return new PassRunner(loop, client, new OperatorMetrics(registry), missing, 2);
+        return new PassQueueRunner(loop, client, new OperatorMetrics(registry), missing, 2);
     }
 
     private static Map<String, String> labels(KubernetesClient client) {

@@ -8,11 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.redismaintenance.api.EvictPods;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
-import dev.redismaintenance.kubernetes.Machine;
-import dev.redismaintenance.kubernetes.Refusal;
+import dev.redismaintenance.kubernetes.WorkerDrainState;
+import dev.redismaintenance.kubernetes.WriteRefusalReason;
 import dev.redismaintenance.memory.CallCounter;
 import dev.redismaintenance.memory.Topology;
-import dev.redismaintenance.operator.drains.DrainLoop;
+import dev.redismaintenance.operator.drains.AutomaticMaintenanceReconciler;
 import dev.redismaintenance.operator.drains.DrainSettings;
 import dev.redismaintenance.operator.loop.MaintenanceLoop;
 import dev.redismaintenance.operator.report.EventReason;
@@ -250,8 +250,8 @@ class RefusedWritesTest {
                         world.kubernetes.get("patch").orElseThrow(),
                         new KubernetesClientException("Received: " + status, 403, status));
 
-        String message =
-                "the API server refuses to patch nodemaintenances: " + sentence + ". " + Refusal.WEBHOOK.advice();
+        String message = "the API server refuses to patch nodemaintenances: " + sentence + ". "
+                + WriteRefusalReason.WEBHOOK.advice();
         assertEquals(List.of(EventReason.ApiServerRefuses.event(message, "1")), world.kubernetes.events());
     }
 
@@ -265,10 +265,14 @@ class RefusedWritesTest {
         world.pods.cordon(NODE);
         DrainSettings settings =
                 new DrainSettings(Set.of(DrainSettings.Trigger.Cordon), Duration.ZERO, Optional.empty());
-        DrainLoop drains = new DrainLoop(kubernetes, operator.memory(), settings, world.clock());
-        List<Machine> machines = List.of(new Machine(NODE, true, Set.of(), Optional.empty(), Set.of()));
+        AutomaticMaintenanceReconciler drains =
+                new AutomaticMaintenanceReconciler(kubernetes, operator.memory(), settings, world.clock());
+        List<WorkerDrainState> machines =
+                List.of(new WorkerDrainState(NODE, true, Set.of(), Optional.empty(), Set.of()));
         drains.see(machines);
         drains.reconcile(
-                InMemoryKubernetes.NAMESPACE, new DrainLoop.Asking(Set.of("cache-0", "cache-4"), Set.of()), machines);
+                InMemoryKubernetes.NAMESPACE,
+                new AutomaticMaintenanceReconciler.Asking(Set.of("cache-0", "cache-4"), Set.of()),
+                machines);
     }
 }

@@ -10,9 +10,9 @@ import dev.redismaintenance.operator.drains.Workload;
 import dev.redismaintenance.operator.simulation.world.Activities;
 import dev.redismaintenance.operator.simulation.world.Activity;
 import dev.redismaintenance.operator.simulation.world.Disturbances;
-import dev.redismaintenance.operator.simulation.world.SharedNamespace;
+import dev.redismaintenance.operator.simulation.world.SimulatedNamespace;
+import dev.redismaintenance.operator.simulation.world.SimulatedStatefulSets;
 import dev.redismaintenance.operator.simulation.world.WatchedCluster;
-import dev.redismaintenance.operator.simulation.world.Workloads;
 import dev.redismaintenance.server.ServerException;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +31,7 @@ class ReleaseTest {
 
     private static final Disruption.Kind EVICTION = Disruption.Kind.EVICTION;
 
-    private final SharedNamespace namespace = new SharedNamespace(SharedNamespace.pairs(0, 3, 1, 4, 2, 5));
+    private final SimulatedNamespace namespace = new SimulatedNamespace(SimulatedNamespace.pairs(0, 3, 1, 4, 2, 5));
     private final WatchedCluster cache = namespace.cluster("cache");
     private final Activities activities = new Activities(namespace);
     private final Disturbances disturbances = new Disturbances(namespace);
@@ -288,7 +288,7 @@ class ReleaseTest {
 
     @Test
     void a_worker_that_stays_for_the_volume_of_a_pending_pod_names_the_server_to_bring_back() {
-        new Workloads(namespace).add(cache, Workloads.Template.PLAIN);
+        new SimulatedStatefulSets(namespace).add(cache, SimulatedStatefulSets.Template.PLAIN);
         namespace.pods.scheduler().bind("cache-3", "worker-3");
         namespace.pods.cordon("worker-3");
         namespace.delete("cache-3");

@@ -9,7 +9,7 @@ import dev.redismaintenance.api.ConditionType;
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.cluster.node.Setting;
 import dev.redismaintenance.memory.Topology;
-import dev.redismaintenance.operator.resource.Automatic;
+import dev.redismaintenance.operator.resource.AutomaticMaintenance;
 import dev.redismaintenance.operator.simulation.world.SingleCluster;
 import dev.redismaintenance.operator.simulation.world.World;
 import dev.redismaintenance.plan.Reason;
@@ -37,7 +37,8 @@ class ReleasedWebhookTest {
         SingleCluster k = withFirstShard("cache-0", "cache-5");
         World world = k.world;
         String before = world.state();
-        ReleasedFiles files = new ReleasedFiles(world, "e41ebef5-drain", Instant.parse("2026-12-29T15:03:05Z"));
+        EarlierVersionFiles files =
+                new EarlierVersionFiles(world, "e41ebef5-drain", Instant.parse("2026-12-29T15:03:05Z"));
         world.pods.cordon(WORKER);
         failOver(world, "cache-5");
         putBack(files);
@@ -65,9 +66,10 @@ class ReleasedWebhookTest {
         SingleCluster k = withFirstShard("cache-5", "cache-0");
         World world = k.world;
         String before = world.state();
-        ReleasedFiles files = new ReleasedFiles(world, "e41ebef5-update", Instant.parse("2026-12-29T15:04:00Z"));
+        EarlierVersionFiles files =
+                new EarlierVersionFiles(world, "e41ebef5-update", Instant.parse("2026-12-29T15:04:00Z"));
         files.rename(
-                files.resources().get(0).getMetadata().getAnnotations().get(Automatic.POD_UID),
+                files.resources().get(0).getMetadata().getAnnotations().get(AutomaticMaintenance.POD_UID),
                 world.pods.find("cache-5").orElseThrow().uid());
         failOver(world, "cache-0");
         world.pods.template("v2");
@@ -97,7 +99,8 @@ class ReleasedWebhookTest {
     void a_drain_of_76956e47_ends_with_the_cordon() throws IOException {
         SingleCluster k = new SingleCluster(layoutOf76956e47(List.of("cache-2", "cache-5")));
         String before = k.world.state();
-        ReleasedFiles files = new ReleasedFiles(k.world, "76956e47-drain", Instant.parse("2026-12-30T11:12:15Z"));
+        EarlierVersionFiles files =
+                new EarlierVersionFiles(k.world, "76956e47-drain", Instant.parse("2026-12-30T11:12:15Z"));
         k.world.pods.cordon(WORKER);
         failOver(k.world, "cache-3");
         putBack(files);
@@ -114,7 +117,8 @@ class ReleasedWebhookTest {
     void a_release_of_76956e47_lets_its_pod_go_or_ends_by_itself(boolean evicted) throws IOException {
         SingleCluster k = new SingleCluster(layoutOf76956e47(List.of("cache-5", "cache-2")));
         World world = k.world;
-        ReleasedFiles files = new ReleasedFiles(world, "76956e47-update", Instant.parse("2026-12-30T11:13:00Z"));
+        EarlierVersionFiles files =
+                new EarlierVersionFiles(world, "76956e47-update", Instant.parse("2026-12-30T11:13:00Z"));
         failOver(world, "cache-2");
         putBack(files);
         assertTrue(world.pods.find("cache-5").orElseThrow().leave().released());
@@ -131,7 +135,8 @@ class ReleasedWebhookTest {
     void a_drain_of_ba9cb2e7_ends_with_the_cordon(boolean seenBeforeTheUncordon) throws IOException {
         SingleCluster k = new SingleCluster(layoutOfBa9cb2e7(List.of("cache-2", "cache-5")));
         String before = k.world.state();
-        ReleasedFiles files = new ReleasedFiles(k.world, "ba9cb2e7-drain", Instant.parse("2027-01-04T12:25:06Z"));
+        EarlierVersionFiles files =
+                new EarlierVersionFiles(k.world, "ba9cb2e7-drain", Instant.parse("2027-01-04T12:25:06Z"));
         k.world.pods.cordon(WORKER);
         failOver(k.world, "cache-4");
         putBack(files);
@@ -148,7 +153,8 @@ class ReleasedWebhookTest {
     @Test
     void an_update_of_ba9cb2e7_gives_the_successor_its_role_back() throws IOException {
         SingleCluster k = new SingleCluster(layoutOfBa9cb2e7(List.of("cache-5", "cache-2")));
-        ReleasedFiles files = new ReleasedFiles(k.world, "ba9cb2e7-update", Instant.parse("2027-01-04T12:25:55Z"));
+        EarlierVersionFiles files =
+                new EarlierVersionFiles(k.world, "ba9cb2e7-update", Instant.parse("2027-01-04T12:25:55Z"));
         failOver(k.world, "cache-2");
         putBack(files);
 
@@ -191,7 +197,7 @@ class ReleasedWebhookTest {
         world.cluster.tick(20);
     }
 
-    private static void putBack(ReleasedFiles files) throws IOException {
+    private static void putBack(EarlierVersionFiles files) throws IOException {
         for (JsonNode pod : files.pods()) {
             files.putBackPod(pod.path("metadata"), pod.path("worker").asText());
         }
@@ -199,7 +205,7 @@ class ReleasedWebhookTest {
     }
 
     /** Checks that the same resources exist, each with its conditions and its snapshot, and that no snapshot was replaced or added. */
-    private static void assertKept(ReleasedFiles files, World world) throws IOException {
+    private static void assertKept(EarlierVersionFiles files, World world) throws IOException {
         assertEquals(
                 files.resources().stream().map(m -> m.getMetadata().getName()).toList(), world.kubernetes.names());
         for (NodeMaintenance stored : files.resources()) {

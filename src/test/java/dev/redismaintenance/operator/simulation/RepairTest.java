@@ -15,7 +15,7 @@ import dev.redismaintenance.memory.Topology;
 import dev.redismaintenance.operator.report.EventReason;
 import dev.redismaintenance.operator.simulation.world.Activities;
 import dev.redismaintenance.operator.simulation.world.ProtectionReports;
-import dev.redismaintenance.operator.simulation.world.SharedNamespace;
+import dev.redismaintenance.operator.simulation.world.SimulatedNamespace;
 import dev.redismaintenance.operator.simulation.world.WatchedCluster;
 import dev.redismaintenance.plan.repair.RepairReason;
 import dev.redismaintenance.server.ConnectionSettings;
@@ -37,13 +37,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests the repair of a placement with whole operator processes. */
 class RepairTest {
     /** In each of the first two shards, the primary and its replica share a worker. */
-    private static final Topology SWAPPED = SharedNamespace.pairs(0, 0, 1, 1, 2, 3);
+    private static final Topology SWAPPED = SimulatedNamespace.pairs(0, 0, 1, 1, 2, 3);
 
-    private static final Topology CROWDED = SharedNamespace.pairs(0, 1, 0, 2, 1, 2);
-    private static final Topology SAMPLE = SharedNamespace.pairs(0, 1, 1, 2, 2, 0);
+    private static final Topology CROWDED = SimulatedNamespace.pairs(0, 1, 0, 2, 1, 2);
+    private static final Topology SAMPLE = SimulatedNamespace.pairs(0, 1, 1, 2, 2, 0);
     private static final Timing LONG_COPY = new Timing(1, 1, 15, 4, 10);
 
-    private SharedNamespace namespace;
+    private SimulatedNamespace namespace;
     private WatchedCluster cache;
     private ProtectionReports reports;
 
@@ -52,7 +52,7 @@ class RepairTest {
     }
 
     private void create(List<Topology> topologies, Flavour flavour, String placement) {
-        namespace = new SharedNamespace(topologies, flavour, LONG_COPY);
+        namespace = new SimulatedNamespace(topologies, flavour, LONG_COPY);
         cache = namespace.cluster("cache");
         reports = new ProtectionReports(namespace).inEachProcess();
         namespace.clusters().stream()
@@ -192,7 +192,7 @@ class RepairTest {
 
     @Test
     void with_a_spare_no_shard_is_ever_without_a_replica() {
-        Topology three = SharedNamespace.pairs(0, 0, 1, 1, 2, 2);
+        Topology three = SimulatedNamespace.pairs(0, 0, 1, 1, 2, 2);
         create(
                 new Topology(three.shards(), List.of("cache-6"), three.machines(), Map.of())
                         .onMachine("worker-0", "cache-6"),
@@ -401,7 +401,10 @@ class RepairTest {
 
     @Test
     void thirty_pods_in_three_zones_with_the_worst_placement_become_resilient() {
-        create(SharedNamespace.pairs(IntStream.range(0, 30).map(pod -> pod / 10).toArray()), "repair");
+        create(
+                SimulatedNamespace.pairs(
+                        IntStream.range(0, 30).map(pod -> pod / 10).toArray()),
+                "repair");
         IntStream.range(0, 3).forEach(worker -> namespace.pods.zone("worker-" + worker, "zone-" + worker));
 
         awaitResilient(500);
@@ -446,7 +449,7 @@ class RepairTest {
     @Test
     void a_hundred_pods_in_three_zones_get_a_complete_plan() {
         create(
-                SharedNamespace.pairs(
+                SimulatedNamespace.pairs(
                         IntStream.range(0, 100).map(pod -> pod / 2 % 3).toArray()),
                 "keep");
         IntStream.range(0, 3).forEach(worker -> namespace.pods.zone("worker-" + worker, "zone-" + worker));
@@ -476,7 +479,7 @@ class RepairTest {
      */
     @Test
     void a_failover_that_not_all_nodes_know_yet_gets_no_warning_about_a_lost_replica() {
-        namespace = new SharedNamespace(List.of(CROWDED), Flavour.REDIS_8, new Timing(20, 1, 1, 60, 10));
+        namespace = new SimulatedNamespace(List.of(CROWDED), Flavour.REDIS_8, new Timing(20, 1, 1, 60, 10));
         reports = new ProtectionReports(namespace).inEachProcess();
         namespace.seconds(30);
 

@@ -6,12 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.redismaintenance.api.NodeMaintenance;
-import dev.redismaintenance.cluster.pod.LeaveRequest;
 import dev.redismaintenance.cluster.pod.Mark;
+import dev.redismaintenance.cluster.pod.StopRequest;
 import dev.redismaintenance.operator.drains.Disruption;
-import dev.redismaintenance.operator.resource.Intent;
+import dev.redismaintenance.operator.resource.MaintenanceIntent;
 import dev.redismaintenance.operator.simulation.world.Activities;
-import dev.redismaintenance.operator.simulation.world.SharedNamespace;
+import dev.redismaintenance.operator.simulation.world.SimulatedNamespace;
 import dev.redismaintenance.operator.simulation.world.WatchedCluster;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.client.utils.Serialization;
@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * maintenance has long ended when the backup is restored.
  */
 class RestoredBackupTest {
-    private final SharedNamespace namespace = new SharedNamespace(SharedNamespace.pairs(0, 1, 1, 2, 2, 0));
+    private final SimulatedNamespace namespace = new SimulatedNamespace(SimulatedNamespace.pairs(0, 1, 1, 2, 2, 0));
     private final Activities activities = new Activities(namespace);
     private final WatchedCluster cache = namespace.cluster("cache");
 
@@ -46,10 +46,10 @@ class RestoredBackupTest {
             List<NodeMaintenance> resources,
             List<ConfigMap> snapshots,
             Map<String, Mark> marks,
-            Map<String, LeaveRequest> requests) {}
+            Map<String, StopRequest> requests) {}
 
     private Backup backUp() {
-        Map<String, LeaveRequest> requests = new HashMap<>();
+        Map<String, StopRequest> requests = new HashMap<>();
         namespace
                 .pods
                 .all()
@@ -76,7 +76,7 @@ class RestoredBackupTest {
         for (NodeMaintenance m : backup.resources()) {
             m.setStatus(null);
             m.getMetadata().setOwnerReferences(List.of());
-            if (contents != Contents.PODS_RESOURCES || !Intent.hasNodeName(m)) {
+            if (contents != Contents.PODS_RESOURCES || !MaintenanceIntent.hasNodeName(m)) {
                 namespace.kubernetes.createMaintenance(m);
             }
         }

@@ -13,7 +13,7 @@ import dev.redismaintenance.memory.Timing;
 import dev.redismaintenance.memory.Topology;
 import dev.redismaintenance.operator.loop.MaintenanceLoop;
 import dev.redismaintenance.operator.simulation.world.ReleasedPods;
-import dev.redismaintenance.operator.simulation.world.SafeOrder;
+import dev.redismaintenance.operator.simulation.world.SafeStepSearch;
 import dev.redismaintenance.operator.simulation.world.World;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.tier.Seeds;
@@ -147,7 +147,7 @@ class RollingPropertyTest {
                 } else {
                     assertEquals(there, on(machine), world.message("patch"));
                     assertTrue(
-                            world.topology.pods().size() > SMALL || !SafeOrder.exists(asItIs(), there, bound),
+                            world.topology.pods().size() > SMALL || !SafeStepSearch.exists(asItIs(), there, bound),
                             () -> machine + " with " + there + " could be released, and is refused: "
                                     + world.message("patch") + "\n" + topology + "\n" + world.cluster.placement());
                 }

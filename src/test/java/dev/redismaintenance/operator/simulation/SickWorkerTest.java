@@ -11,9 +11,9 @@ import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.pod.Mark;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.kubernetes.KubernetesException;
-import dev.redismaintenance.kubernetes.Machine;
+import dev.redismaintenance.kubernetes.WorkerDrainState;
 import dev.redismaintenance.memory.Topology;
-import dev.redismaintenance.operator.drains.DrainLoop;
+import dev.redismaintenance.operator.drains.AutomaticMaintenanceReconciler;
 import dev.redismaintenance.operator.drains.DrainSettings;
 import dev.redismaintenance.operator.loop.MaintenanceLoop;
 import dev.redismaintenance.operator.simulation.world.InMemoryKubernetes;
@@ -261,7 +261,7 @@ class SickWorkerTest {
 
     @Test
     void an_automatic_drain_does_not_wait_for_an_evicted_pod_that_goes_on_crashing() throws KubernetesException {
-        DrainLoop drains = new DrainLoop(
+        AutomaticMaintenanceReconciler drains = new AutomaticMaintenanceReconciler(
                 world.kubernetes,
                 operator.memory(),
                 new DrainSettings(Set.of(DrainSettings.Trigger.values()), Duration.ZERO, Optional.empty()),
@@ -280,15 +280,16 @@ class SickWorkerTest {
         assertTrue(world.kubernetes.get("worker-1").isPresent(), world.kubernetes.names()::toString);
     }
 
-    private void drainFor(DrainLoop drains, int seconds) throws KubernetesException {
+    private void drainFor(AutomaticMaintenanceReconciler drains, int seconds) throws KubernetesException {
         for (int i = 0; i < seconds; i++) {
-            List<Machine> machines = Stream.of(NODE, "worker-1", "worker-2")
-                    .map(name -> new Machine(name, world.pods.cordoned(name), Set.of(), Optional.empty(), Set.of()))
+            List<WorkerDrainState> machines = Stream.of(NODE, "worker-1", "worker-2")
+                    .map(name ->
+                            new WorkerDrainState(name, world.pods.cordoned(name), Set.of(), Optional.empty(), Set.of()))
                     .toList();
             drains.see(machines);
             drains.reconcile(
                     InMemoryKubernetes.NAMESPACE,
-                    new DrainLoop.Asking(Set.copyOf(world.topology.pods()), Set.of()),
+                    new AutomaticMaintenanceReconciler.Asking(Set.copyOf(world.topology.pods()), Set.of()),
                     machines);
             world.turn(operator);
         }

@@ -2,9 +2,9 @@ package dev.redismaintenance.operator.simulation;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.redismaintenance.operator.simulation.world.SharedNamespace;
+import dev.redismaintenance.operator.simulation.world.SimulatedNamespace;
+import dev.redismaintenance.operator.simulation.world.SimulatedStatefulSets;
 import dev.redismaintenance.operator.simulation.world.WatchedCluster;
-import dev.redismaintenance.operator.simulation.world.Workloads;
 import dev.redismaintenance.server.ServerException;
 import java.util.List;
 import java.util.Optional;
@@ -18,12 +18,12 @@ import org.junit.jupiter.api.Test;
 class SilentSuccessorTest {
     private static final String REPLICA = "cache-5";
 
-    private final SharedNamespace namespace = new SharedNamespace(SharedNamespace.pairs(0, 1, 1, 2, 2, 0));
+    private final SimulatedNamespace namespace = new SimulatedNamespace(SimulatedNamespace.pairs(0, 1, 1, 2, 2, 0));
     private final WatchedCluster cache = namespace.cluster("cache");
 
     @BeforeEach
     void endTheMaintenanceWhileTheSuccessorIsSilent() {
-        new Workloads(namespace).add(cache, Workloads.Template.PLAIN);
+        new SimulatedStatefulSets(namespace).add(cache, SimulatedStatefulSets.Template.PLAIN);
         namespace.pods.withoutVolume(REPLICA);
         cache.fail(REPLICA);
         namespace.seconds(30);

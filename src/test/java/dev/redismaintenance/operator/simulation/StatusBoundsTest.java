@@ -17,7 +17,7 @@ import dev.redismaintenance.operator.report.WorkerReport;
 import dev.redismaintenance.operator.report.Outcomes;
 import dev.redismaintenance.operator.resource.Children;
 import dev.redismaintenance.operator.resource.Finding;
-import dev.redismaintenance.operator.resource.PodFindings;
+import dev.redismaintenance.operator.resource.PodFindingsAnnotation;
 import dev.redismaintenance.operator.simulation.world.InMemoryKubernetes;
 import dev.redismaintenance.operator.simulation.world.World;
 import dev.redismaintenance.plan.Reason;
@@ -53,8 +53,8 @@ class StatusBoundsTest {
     }
 
     private void note(String pod, String text) {
-        owner.getMetadata().setAnnotations(Map.of(PodFindings.ANNOTATION,
-                PodFindings.write(List.of(new PodFindings.Entry(pod, Finding.WithDifferences, text)))));
+        owner.getMetadata().setAnnotations(Map.of(PodFindingsAnnotation.ANNOTATION,
+                PodFindingsAnnotation.write(List.of(new PodFindingsAnnotation.Entry(pod, Finding.WithDifferences, text)))));
         child.getMetadata().setDeletionTimestamp("2026-01-01T00:00:00Z");
         child.setStatus(ended("a replica is gone"));
     }
@@ -74,16 +74,16 @@ class StatusBoundsTest {
     @Test
     void what_an_owner_has_no_room_for_does_not_change_what_it_says() {
         note("cache-2", "x".repeat(40_000));
-        assertEquals(PodFindings.stored(owner), WorkerReport.findings(owner, List.of(child)));
+        assertEquals(PodFindingsAnnotation.stored(owner), WorkerReport.findings(owner, List.of(child)));
     }
 
     @Test
     void the_outcomes_that_an_earlier_version_has_only_in_its_message_stay_also_beside_a_garbled_annotation() {
         note("cache-2", "");
-        owner.getMetadata().setAnnotations(Map.of(PodFindings.ANNOTATION, "[{"));
+        owner.getMetadata().setAnnotations(Map.of(PodFindingsAnnotation.ANNOTATION, "[{"));
         owner.setStatus(ended("pod cache-2: a spare is gone"));
         assertEquals(List.of("pod cache-2: a spare is gone", "pod cache-1: a replica is gone"),
-                WorkerReport.findings(owner, List.of(child)).stream().map(PodFindings.Entry::text).toList());
+                WorkerReport.findings(owner, List.of(child)).stream().map(PodFindingsAnnotation.Entry::text).toList());
     }
 
     @Test

@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.redismaintenance.memory.Topology;
 import dev.redismaintenance.operator.simulation.world.Activities;
-import dev.redismaintenance.operator.simulation.world.SharedNamespace;
+import dev.redismaintenance.operator.simulation.world.SimulatedNamespace;
+import dev.redismaintenance.operator.simulation.world.SimulatedStatefulSets;
+import dev.redismaintenance.operator.simulation.world.SimulatedStatefulSets.Crash;
 import dev.redismaintenance.operator.simulation.world.WatchedCluster;
-import dev.redismaintenance.operator.simulation.world.Workloads;
-import dev.redismaintenance.operator.simulation.world.Workloads.Crash;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -20,17 +20,17 @@ import org.junit.jupiter.params.provider.EnumSource;
  * {@code queue} is healthy. Both clusters are simulated.
  */
 class StoppedClusterTest {
-    private static final Topology PAIRS = SharedNamespace.pairs(0, 3, 1, 4, 2, 4);
+    private static final Topology PAIRS = SimulatedNamespace.pairs(0, 3, 1, 4, 2, 4);
 
-    private final SharedNamespace namespace = new SharedNamespace(PAIRS, PAIRS);
+    private final SimulatedNamespace namespace = new SimulatedNamespace(PAIRS, PAIRS);
     private final WatchedCluster cache = namespace.cluster("cache");
-    private final Workloads workloads = new Workloads(namespace);
+    private final SimulatedStatefulSets workloads = new SimulatedStatefulSets(namespace);
     private final Activities activities = new Activities(namespace);
 
     @BeforeEach
     void createStatefulSets() {
         namespace.addWorker("worker-9");
-        namespace.clusters().forEach(cluster -> workloads.add(cluster, Workloads.Template.PLAIN));
+        namespace.clusters().forEach(cluster -> workloads.add(cluster, SimulatedStatefulSets.Template.PLAIN));
     }
 
     @ParameterizedTest

@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.redismaintenance.operator.simulation.world.Activities;
 import dev.redismaintenance.operator.simulation.world.ProtectionReports;
-import dev.redismaintenance.operator.simulation.world.SharedNamespace;
+import dev.redismaintenance.operator.simulation.world.SimulatedNamespace;
+import dev.redismaintenance.operator.simulation.world.SimulatedStatefulSets;
+import dev.redismaintenance.operator.simulation.world.SimulatedStatefulSets.Crash;
 import dev.redismaintenance.operator.simulation.world.WatchedCluster;
-import dev.redismaintenance.operator.simulation.world.Workloads;
-import dev.redismaintenance.operator.simulation.world.Workloads.Crash;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,14 +18,14 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** All servers of a StatefulSet fail at their start, as after a typo in their arguments. The loops run in memory. */
 class StoppedWithoutDataTest {
 
-    private final SharedNamespace namespace = new SharedNamespace(SharedNamespace.pairs(0, 1, 1, 2, 2, 0));
+    private final SimulatedNamespace namespace = new SimulatedNamespace(SimulatedNamespace.pairs(0, 1, 1, 2, 2, 0));
     private final WatchedCluster cache = namespace.cluster("cache");
-    private final Workloads workloads = new Workloads(namespace);
+    private final SimulatedStatefulSets workloads = new SimulatedStatefulSets(namespace);
     private final Activities activities = new Activities(namespace);
 
     private void crashAll(Crash how, String... withClaim) {
         namespace.addWorker("worker-9");
-        workloads.add(cache, Workloads.Template.PLAIN);
+        workloads.add(cache, SimulatedStatefulSets.Template.PLAIN);
         cache.topology.pods().stream()
                 .filter(pod -> !List.of(withClaim).contains(pod))
                 .forEach(namespace.pods::withoutVolume);
@@ -51,8 +51,7 @@ class StoppedWithoutDataTest {
         namespace.seconds(10);
         String refusal = namespace.takeRefusals().get("cache-0");
         assertTrue(
-                refusal.matches(".*kubectl label pod cache-0 -n \\S+ redis-maintenance.dev/drainable=true"),
-                refusal);
+                refusal.matches(".*kubectl label pod cache-0 -n \\S+ redis-maintenance.dev/drainable=true"), refusal);
         namespace.seconds(60);
         assertFalse(namespace.wasEvicted("cache-0"));
     }

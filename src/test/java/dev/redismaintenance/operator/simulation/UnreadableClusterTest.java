@@ -98,7 +98,9 @@ class UnreadableClusterTest {
         lockOthers();
 
         assertEquals("False AuthenticationFailed", world.ready(NAME));
-        assertTrue(world.message(NAME).contains("no server of the cluster can be read: pod cache-1: " + CAUSE), world.message(NAME));
+        assertTrue(
+                world.message(NAME).contains("no server of the cluster can be read: pod cache-1: " + CAUSE),
+                world.message(NAME));
     }
 
     @Test

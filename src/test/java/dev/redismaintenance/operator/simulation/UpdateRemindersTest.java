@@ -3,7 +3,7 @@ package dev.redismaintenance.operator.simulation;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.redismaintenance.cluster.pod.LeaveRequest;
+import dev.redismaintenance.cluster.pod.StopRequest;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.operator.drains.Disruption;
 import dev.redismaintenance.operator.simulation.world.SingleCluster;
@@ -31,13 +31,13 @@ class UpdateRemindersTest {
         assertTrue(cluster.ask(POD, Disruption.Kind.CONTROLLER_DELETION, false).isPresent());
     }
 
-    private Optional<LeaveRequest> request() {
+    private Optional<StopRequest> request() {
         return cluster.world.pods.find(POD).orElseThrow().leave().request();
     }
 
     @Test
     void a_held_pod_changes_twice_a_minute_and_one_event_names_the_present_cause() {
-        Set<LeaveRequest> versions = new HashSet<>();
+        Set<StopRequest> versions = new HashSet<>();
         for (int i = 0; i < 100; i++) {
             cluster.second();
 

@@ -12,7 +12,7 @@ import dev.redismaintenance.metrics.Metric;
 import dev.redismaintenance.metrics.Sample;
 import dev.redismaintenance.operator.simulation.world.Activities;
 import dev.redismaintenance.operator.simulation.world.ProtectionReports;
-import dev.redismaintenance.operator.simulation.world.SharedNamespace;
+import dev.redismaintenance.operator.simulation.world.SimulatedNamespace;
 import dev.redismaintenance.operator.simulation.world.WatchedCluster;
 import java.util.List;
 import java.util.Map;
@@ -29,17 +29,17 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Tests what a ProtectedCluster reports about PodDisruptionBudgets, and about the failures that the cluster survives.
  */
 class VerdictsTest {
-    private static final Topology SAMPLE = SharedNamespace.pairs(0, 1, 1, 2, 2, 0);
+    private static final Topology SAMPLE = SimulatedNamespace.pairs(0, 1, 1, 2, 2, 0);
     private static final String DRAINABLE = "Drainable";
     private static final String RESILIENT = "Resilient";
     private static final int NEXT_CHECK = 40;
 
-    private SharedNamespace namespace;
+    private SimulatedNamespace namespace;
     private WatchedCluster cache;
     private ProtectionReports reports;
 
     private void create(Topology topology) {
-        namespace = new SharedNamespace(topology);
+        namespace = new SimulatedNamespace(topology);
         cache = namespace.cluster("cache");
         namespace.seconds(5);
     }
@@ -109,7 +109,7 @@ class VerdictsTest {
 
     @Test
     void a_budget_that_stops_a_migration_is_named_instead_of_the_local_volumes() {
-        create(SharedNamespace.pairs(0, 0, 1, 1, 2, 2));
+        create(SimulatedNamespace.pairs(0, 0, 1, 1, 2, 2));
         addBudget("cache", 1, true);
         addBudget("all", 1, true);
 
@@ -157,7 +157,7 @@ class VerdictsTest {
 
     @Test
     void two_primaries_on_a_worker_are_repaired_by_one_failover_that_the_operator_does_not_make() {
-        create(SharedNamespace.pairs(0, 1, 0, 2, 1, 2));
+        create(SimulatedNamespace.pairs(0, 1, 0, 2, 1, 2));
 
         String message = await(RESILIENT, "False MajorityOnOneWorker");
 
@@ -173,7 +173,7 @@ class VerdictsTest {
     @ParameterizedTest
     @ValueSource(strings = {"user", "module", "disk"})
     void no_failover_is_advised_to_a_replica_that_could_not_serve_its_shard(String lack) {
-        create(SharedNamespace.pairs(0, 1, 0, 2, 1, 0));
+        create(SimulatedNamespace.pairs(0, 1, 0, 2, 1, 0));
         namespace.kubernetes.managedBy(new ManagingOperator("ValkeyCluster cache", Optional.empty()));
         switch (lack) {
             case "user" -> cache.servers.createUser("shop", "cache-1");
@@ -198,7 +198,7 @@ class VerdictsTest {
 
     @Test
     void the_advice_for_shards_on_one_worker_each_is_one_swap_that_waits_for_its_first_copy() {
-        create(SharedNamespace.pairs(0, 0, 1, 1, 2, 2));
+        create(SimulatedNamespace.pairs(0, 0, 1, 1, 2, 2));
 
         String message = await(RESILIENT, "False ShardOnOneWorker");
 
@@ -217,7 +217,7 @@ class VerdictsTest {
         "a b c a c b, False ShardInOneZone"
     })
     void zones_count_if_the_pods_span_three(String zones, String verdict) {
-        create(SharedNamespace.pairs(0, 3, 1, 4, 2, 5));
+        create(SimulatedNamespace.pairs(0, 3, 1, 4, 2, 5));
         IntStream.range(0, 6).forEach(i -> namespace.pods.zone("worker-" + i, zones.split(" ")[i]));
 
         String message = await(RESILIENT, verdict);
@@ -262,7 +262,7 @@ class VerdictsTest {
 
     @Test
     void the_replicas_of_a_cluster_that_another_operator_manages_keep_their_shards() {
-        create(SharedNamespace.pairs(0, 0, 1, 2, 2, 1));
+        create(SimulatedNamespace.pairs(0, 0, 1, 2, 2, 1));
         namespace.kubernetes.managedBy(new ManagingOperator("ValkeyCluster cache", Optional.empty()));
 
         String message = await(RESILIENT, "False ShardOnOneWorker");
@@ -275,7 +275,7 @@ class VerdictsTest {
 
     @Test
     void the_advice_to_move_a_replica_keeps_the_cordon_of_a_person() {
-        create(SharedNamespace.pairs(0, 0, 1, 2, 2, 1));
+        create(SimulatedNamespace.pairs(0, 0, 1, 2, 2, 1));
         namespace.kubernetes.managedBy(new ManagingOperator("ValkeyCluster cache", Optional.empty()));
         namespace.pods.cordon("worker-0");
 

@@ -15,10 +15,10 @@ import dev.redismaintenance.operator.simulation.world.Activities;
 import dev.redismaintenance.operator.simulation.world.Activity;
 import dev.redismaintenance.operator.simulation.world.Owner;
 import dev.redismaintenance.operator.simulation.world.ProtectionReports;
-import dev.redismaintenance.operator.simulation.world.SharedNamespace;
+import dev.redismaintenance.operator.simulation.world.SimulatedNamespace;
+import dev.redismaintenance.operator.simulation.world.SimulatedStatefulSets;
+import dev.redismaintenance.operator.simulation.world.SimulatedStatefulSets.Template;
 import dev.redismaintenance.operator.simulation.world.WatchedCluster;
-import dev.redismaintenance.operator.simulation.world.Workloads;
-import dev.redismaintenance.operator.simulation.world.Workloads.Template;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A shard is copied or migrated only if its replica cannot return. The loops run in memory. */
 class WaitingBeforeCopyingTest {
-    private static final Topology SAMPLE = SharedNamespace.pairs(0, 1, 1, 2, 2, 0);
+    private static final Topology SAMPLE = SimulatedNamespace.pairs(0, 1, 1, 2, 2, 0);
 
     /** Each pod has its own worker, so a second worker can be drained without losing the majority. */
     private static final Topology APART = Topology.of(3, 1, 0);
@@ -37,12 +37,12 @@ class WaitingBeforeCopyingTest {
     /** These seconds exceed the time for which the operator waits for a broken replica. */
     private static final int LONG = 200;
 
-    private SharedNamespace namespace;
+    private SimulatedNamespace namespace;
     private WatchedCluster cache;
     private Activities activities;
 
     private void create(Topology topology, boolean localVolumes) {
-        namespace = new SharedNamespace(topology);
+        namespace = new SimulatedNamespace(topology);
         cache = namespace.cluster("cache");
         activities = new Activities(namespace);
         if (localVolumes) {
@@ -125,7 +125,7 @@ class WaitingBeforeCopyingTest {
 
     @Test
     void two_drains_that_have_each_taken_a_replica_of_the_other_do_not_wait_for_ever() {
-        create(SharedNamespace.pairs(0, 1, 1, 0, 2, 3, 3, 4, 4, 2), true);
+        create(SimulatedNamespace.pairs(0, 1, 1, 0, 2, 3, 3, 4, 4, 2), true);
         List.of("worker-0", "worker-1").forEach(namespace.pods::cordon);
         List.of("cache-5", "cache-6").forEach(namespace::delete);
 
@@ -156,9 +156,9 @@ class WaitingBeforeCopyingTest {
     @Test
     void a_replica_that_was_dead_before_its_drain_gets_one_more_start_before_the_slots_move() {
         create(APART, true);
-        Workloads workloads = new Workloads(namespace);
+        SimulatedStatefulSets workloads = new SimulatedStatefulSets(namespace);
         workloads.add(cache, Template.PLAIN);
-        workloads.crash("cache-3", Workloads.Crash.CONTAINER_STAYS);
+        workloads.crash("cache-3", SimulatedStatefulSets.Crash.CONTAINER_STAYS);
         namespace.seconds(30);
         drain("worker-3");
         namespace.start(activities.drain("worker-0"));
@@ -172,7 +172,7 @@ class WaitingBeforeCopyingTest {
     @Test
     void a_replica_that_stays_dead_on_a_released_worker_is_not_waited_for() {
         create(APART, true);
-        new Workloads(namespace).add(cache, Template.PLAIN);
+        new SimulatedStatefulSets(namespace).add(cache, Template.PLAIN);
         cache.fail("cache-3");
         namespace.seconds(30);
         maintain("first", "worker-3");
@@ -424,7 +424,7 @@ class WaitingBeforeCopyingTest {
     @Test
     void the_empty_pod_of_a_scale_up_is_not_taken_for_a_replica_that_crashes() {
         create(APART, false);
-        new Workloads(namespace).add(cache, Template.PLAIN).scaleUp("worker-1");
+        new SimulatedStatefulSets(namespace).add(cache, Template.PLAIN).scaleUp("worker-1");
         namespace.neverStarts("cache-3");
         namespace.delete("cache-3");
         namespace.seconds(20);
@@ -437,7 +437,8 @@ class WaitingBeforeCopyingTest {
     @Test
     void an_empty_pod_outside_the_cluster_leaves_the_worker_of_a_persons_maintenance() {
         create(SAMPLE, false);
-        String empty = new Workloads(namespace).add(cache, Template.PLAIN).scaleUp("worker-1");
+        String empty =
+                new SimulatedStatefulSets(namespace).add(cache, Template.PLAIN).scaleUp("worker-1");
         namespace.seconds(5);
         namespace.kubernetes.apply("patch", null, spec -> spec.setNodeName("worker-1"));
         namespace.within(30, "the release", () -> namespace.isReleased("patch"));
@@ -451,7 +452,7 @@ class WaitingBeforeCopyingTest {
     void the_verdict_and_the_hold_name_a_missing_replication_password_at_once() {
         create(SAMPLE, false);
         namespace.kubernetes.putSecret("login", Map.of("password", "hunter2"));
-        new Workloads(namespace).add(cache, new Template("v1", false, Optional.of("login"), false));
+        new SimulatedStatefulSets(namespace).add(cache, new Template("v1", false, Optional.of("login"), false));
         namespace.second();
         cache.topology.pods().forEach(pod -> cache.servers.configure(pod, "masterauth", ""));
 
@@ -471,7 +472,7 @@ class WaitingBeforeCopyingTest {
     void a_drain_behind_a_pod_that_has_returned_without_the_replication_password_names_it_at_once() {
         create(SAMPLE, true);
         namespace.kubernetes.putSecret("login", Map.of("password", "hunter2"));
-        new Workloads(namespace).add(cache, new Template("v1", false, Optional.of("login"), false));
+        new SimulatedStatefulSets(namespace).add(cache, new Template("v1", false, Optional.of("login"), false));
         namespace.second();
         drain("worker-0");
         namespace.pods.uncordon("worker-0");
@@ -517,7 +518,7 @@ class WaitingBeforeCopyingTest {
 
     @Test
     void a_drain_during_a_version_update_hands_over_to_the_newer_replica() {
-        namespace = new SharedNamespace(List.of(APART), Flavour.REDIS_7, Timing.PROMPT);
+        namespace = new SimulatedNamespace(List.of(APART), Flavour.REDIS_7, Timing.PROMPT);
         cache = namespace.cluster("cache");
         activities = new Activities(namespace);
         namespace.pods.template("cache", "v2");

@@ -10,7 +10,7 @@ import dev.redismaintenance.memory.Topology;
 import dev.redismaintenance.operator.drains.Disruption;
 import dev.redismaintenance.operator.simulation.world.Activities;
 import dev.redismaintenance.operator.simulation.world.Activity;
-import dev.redismaintenance.operator.simulation.world.SharedNamespace;
+import dev.redismaintenance.operator.simulation.world.SimulatedNamespace;
 import dev.redismaintenance.operator.simulation.world.WatchedCluster;
 import dev.redismaintenance.plan.Reason;
 import java.util.HashSet;
@@ -24,14 +24,14 @@ import org.junit.jupiter.api.Test;
  * another worker wait.
  */
 class WorkersTogetherTest {
-    private static final Topology SAMPLE = SharedNamespace.pairs(0, 2, 1, 0, 2, 1);
+    private static final Topology SAMPLE = SimulatedNamespace.pairs(0, 2, 1, 0, 2, 1);
 
     /** worker-0 and worker-1 each have a copy of the first shard, and have no other shard in common. */
-    private static final Topology COMMON_SHARD = SharedNamespace.pairs(0, 1, 2, 3, 3, 2);
+    private static final Topology COMMON_SHARD = SimulatedNamespace.pairs(0, 1, 2, 3, 3, 2);
 
     @Test
     void two_workers_without_a_common_shard_are_released_at_the_same_time() {
-        SharedNamespace namespace = new SharedNamespace(SharedNamespace.pairs(0, 2, 1, 3, 2, 0, 3, 1, 4, 5));
+        SimulatedNamespace namespace = new SimulatedNamespace(SimulatedNamespace.pairs(0, 2, 1, 3, 2, 0, 3, 1, 4, 5));
         Activities activities = new Activities(namespace);
 
         namespace.start(activities.drainAgainstBudget("worker-0"));
@@ -48,7 +48,7 @@ class WorkersTogetherTest {
 
     @Test
     void the_second_of_two_workers_with_a_common_shard_waits_and_names_the_shard() {
-        SharedNamespace namespace = new SharedNamespace(COMMON_SHARD);
+        SimulatedNamespace namespace = new SimulatedNamespace(COMMON_SHARD);
         Activities activities = new Activities(namespace);
         String slots = namespace.cluster("cache").servers.slots("cache-0").toString();
         Activity held = activities.drainAgainstBudget("worker-0");
@@ -71,7 +71,7 @@ class WorkersTogetherTest {
 
     @Test
     void two_drains_with_a_common_shard_that_begin_together_both_finish() {
-        SharedNamespace namespace = new SharedNamespace(COMMON_SHARD);
+        SimulatedNamespace namespace = new SimulatedNamespace(COMMON_SHARD);
         Activities activities = new Activities(namespace);
 
         namespace.start(activities.drain("worker-0"));
@@ -86,7 +86,7 @@ class WorkersTogetherTest {
      */
     @Test
     void two_drains_finish_when_each_came_first_in_one_of_two_clusters() {
-        SharedNamespace namespace = new SharedNamespace(COMMON_SHARD, SharedNamespace.pairs(1, 0, 2, 3, 3, 2));
+        SimulatedNamespace namespace = new SimulatedNamespace(COMMON_SHARD, SimulatedNamespace.pairs(1, 0, 2, 3, 3, 2));
         Activities activities = new Activities(namespace);
         namespace.pods.cordon("worker-0");
         namespace.pods.cordon("worker-1");
@@ -100,7 +100,7 @@ class WorkersTogetherTest {
         finishWithoutMigration(namespace);
     }
 
-    private static void finishWithoutMigration(SharedNamespace namespace) {
+    private static void finishWithoutMigration(SimulatedNamespace namespace) {
         namespace.finishActivities(90);
         namespace.pods.uncordon("worker-0");
         namespace.pods.uncordon("worker-1");
@@ -112,7 +112,7 @@ class WorkersTogetherTest {
 
     @Test
     void two_workers_with_a_removal_taint_and_no_eviction_cause_no_failover_after_the_first_ones() {
-        SharedNamespace namespace = new SharedNamespace(SAMPLE);
+        SimulatedNamespace namespace = new SimulatedNamespace(SAMPLE);
         WatchedCluster cluster = namespace.cluster("cache");
         namespace.taint("worker-0");
         namespace.taint("worker-1");
@@ -129,7 +129,7 @@ class WorkersTogetherTest {
     /** The Vertical Pod Autoscaler asks for all outdated pods once a minute. */
     @Test
     void evictions_of_all_pods_once_a_minute_cause_no_handover_that_is_undone_before_its_pod_is_evicted() {
-        SharedNamespace namespace = new SharedNamespace(SAMPLE);
+        SimulatedNamespace namespace = new SimulatedNamespace(SAMPLE);
         WatchedCluster cluster = namespace.cluster("cache");
 
         namespace.start(new Activities(namespace).evict(cluster.topology.pods(), 60));

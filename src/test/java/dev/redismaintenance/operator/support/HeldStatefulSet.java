@@ -7,7 +7,7 @@ import dev.redismaintenance.kubernetes.pod.AutomaticOptIn;
 import dev.redismaintenance.kubernetes.pod.PodReader;
 import dev.redismaintenance.operator.drains.Disruption;
 import dev.redismaintenance.operator.drains.DisruptionPolicy;
-import dev.redismaintenance.operator.memory.ServerAnswers;
+import dev.redismaintenance.operator.memory.ServerAnswerCache;
 import dev.redismaintenance.plan.machine.DrainForecast;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
@@ -131,7 +131,7 @@ public final class HeldStatefulSet implements AutoCloseable {
     /** Returns the drain forecasts from which the operator derives the verdict {@code Drainable}. */
     public List<DrainForecast> forecasts() throws KubernetesException {
         return operator.preview()
-                .of(ground.namespace, pods().stream().map(PodReader::read).toList(), true, new ServerAnswers());
+                .of(ground.namespace, pods().stream().map(PodReader::read).toList(), true, new ServerAnswerCache());
     }
 
     public List<String> steps() {

@@ -4,7 +4,7 @@ import dev.redismaintenance.cluster.pod.PasswordSource;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
-import dev.redismaintenance.kubernetes.pod.PodHintsReader;
+import dev.redismaintenance.kubernetes.pod.PodFailureHintsReader;
 import dev.redismaintenance.kubernetes.pod.PodReader;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.utils.Serialization;
@@ -59,7 +59,7 @@ public final class PodsAndSecrets {
                     case "snapshots", "requestedSnapshots" -> List.of();
                     case "pods" -> facts();
                     case "pod" -> Optional.ofNullable(pods.get(args[1])).map(PodReader::read);
-                    case "hints" -> PodHintsReader.read(pods.get(args[1]), Instant.EPOCH);
+                    case "hints" -> PodFailureHintsReader.read(pods.get(args[1]), Instant.EPOCH);
                     case "passwordsOf" -> templates.getOrDefault(args[1], List.of());
                     case "secret" -> secret((String) args[1]);
                     default -> throw new UnsupportedOperationException(method.getName());

@@ -58,7 +58,7 @@ class SlotWorkersTest {
 
         @Override
         public void save(Endpoint server, Predicate<NodeReport> roomToFork, Listener listener) {
-            // ArrivedKeysTest covers the saves
+            // MigrationSaveTrackerTest covers the saves
         }
 
         @Override

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.redismaintenance.cluster.client.ClientConnection;
-import dev.redismaintenance.operator.resource.SubscriberNotes;
+import dev.redismaintenance.operator.resource.ShardSubscribersAnnotation;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.LongStream;
@@ -52,9 +52,9 @@ class ShardSubscribersTest {
                 .mapToObj(n -> subscriber(9_000_000_000L + n * 1000, "ping", (int) n % 3 + 1))
                 .toList());
 
-        String text = SubscriberNotes.limited(SubscriberNotes.write(List.of(many)));
+        String text = ShardSubscribersAnnotation.limited(ShardSubscribersAnnotation.write(List.of(many)));
 
-        assertEquals(List.of(many), SubscriberNotes.parse("by hand\n" + text));
+        assertEquals(List.of(many), ShardSubscribersAnnotation.parse("by hand\n" + text));
     }
 
     @Test
@@ -63,10 +63,10 @@ class ShardSubscribersTest {
                 .mapToObj(n -> subscriber(n * 100_000, "ping", 12))
                 .toList());
 
-        String text = SubscriberNotes.limited(SubscriberNotes.write(List.of(many)));
+        String text = ShardSubscribersAnnotation.limited(ShardSubscribersAnnotation.write(List.of(many)));
 
-        Map<Long, Integer> kept = SubscriberNotes.parse(text).get(0).channels();
-        assertTrue(text.length() <= SubscriberNotes.LONGEST && kept.size() > 10_000);
+        Map<Long, Integer> kept = ShardSubscribersAnnotation.parse(text).get(0).channels();
+        assertTrue(text.length() <= ShardSubscribersAnnotation.LONGEST && kept.size() > 10_000);
         assertTrue(many.channels().entrySet().containsAll(kept.entrySet()));
     }
 }

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.view.Loan;
 import dev.redismaintenance.cluster.view.Placement;
-import dev.redismaintenance.cluster.view.PodRecord;
+import dev.redismaintenance.cluster.view.SnapshotRequestList;
 import dev.redismaintenance.memory.Flavour;
 import dev.redismaintenance.memory.Maintenance;
 import dev.redismaintenance.memory.Simulation;
@@ -113,7 +113,7 @@ class StandInTest {
         Loan loan = new Loan(spare, Optional.of(story.cluster().id("cache-1")), List.of(), Optional.empty());
 
         Snapshot found = new Snapshot("", Optional.empty(), "", "", Optional.of(taken), List.of(loan), List.of(), List.of(),
-                PodRecord.NONE, Optional.empty());
+                SnapshotRequestList.NONE, Optional.empty());
 
         assertEquals(story.cluster().slots("cache-1"), found.placement().orElseThrow().shardSlots(spare));
     }

@@ -10,7 +10,7 @@ import dev.redismaintenance.server.FakeServer;
 import dev.redismaintenance.server.LocalServer;
 import dev.redismaintenance.server.Refused;
 import dev.redismaintenance.server.ServerException.Kind;
-import dev.redismaintenance.server.reply.ProfileQuestions;
+import dev.redismaintenance.server.reply.ProfileCommands;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -120,7 +120,7 @@ class JedisServersTest {
     void an_answer_that_cannot_be_read_is_shown() throws Exception {
         try (FakeServer strange = new FakeServer(connection -> {
             connection.getInputStream().read(new byte[1000]);
-            String others = "*0\r\n".repeat(ProfileQuestions.first("default").size() - 3);
+            String others = "*0\r\n".repeat(ProfileCommands.first("default").size() - 3);
             connection.getOutputStream().write(("$7\r\nstrange\r\n$0\r\n\r\n$0\r\n\r\n" + others).getBytes(StandardCharsets.US_ASCII));
         })) {
             Refused.as(Kind.Refused, () -> servers.report(strange.endpoint(ConnectionSettings.PLAIN)), "cannot be read", "strange");

@@ -18,8 +18,6 @@ record LoopReport(LoopCase loopCase, Runs<LoopResult> runs) {
      */
     private static final Duration LEAST_BASELINE = Duration.ofSeconds(8);
 
-    
-
     private static final String HEAD = """
             | volumes | pause | protection | runs | longest time without a write | seconds of the drains | \
             all drains | at rest after | slots moved | writes | lost | failed requests | as before |

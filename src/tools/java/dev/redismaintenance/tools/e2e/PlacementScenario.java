@@ -5,7 +5,7 @@ import dev.redismaintenance.api.ProtectedCluster;
 import dev.redismaintenance.api.ProtectedClusterStatus;
 import dev.redismaintenance.cluster.view.RepairRecord;
 import dev.redismaintenance.ground.Waiting;
-import dev.redismaintenance.kubernetes.StoredReport;
+import dev.redismaintenance.kubernetes.StoredProtectedCluster;
 import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -172,7 +172,7 @@ record PlacementScenario(KubernetesClient client, Options options, PlacementCase
         AtomicReference<Optional<RepairRecord.Change>> found = new AtomicReference<>();
         Polling.untilNothing("a swap", PATIENCE, () -> {
             found.set(reports().stream()
-                    .flatMap(report -> StoredReport.of(report).repair().change().stream())
+                    .flatMap(report -> StoredProtectedCluster.of(report).repair().change().stream())
                     .filter(change -> change.phase() == RepairRecord.Phase.FIRST_SENT
                             && !earlier.equals(Optional.of(change.first())))
                     .findFirst());

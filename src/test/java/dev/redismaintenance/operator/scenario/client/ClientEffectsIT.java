@@ -12,7 +12,7 @@ import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.api.NodeMaintenanceSpec;
 import dev.redismaintenance.operator.resource.ConditionList;
 import dev.redismaintenance.operator.resource.Finding;
-import dev.redismaintenance.operator.resource.Reported;
+import dev.redismaintenance.operator.resource.ReportedStatus;
 import dev.redismaintenance.operator.support.Maintenances;
 import dev.redismaintenance.operator.support.RedirectedClient;
 import dev.redismaintenance.operator.support.Scene;
@@ -107,7 +107,7 @@ class ClientEffectsIT {
         assertTrue(Maintenances.has(ready, ConditionType.ClientsAffected, ConditionStatus.True, Finding.ScriptsCached));
 
         scene.mode("patch", Mode.Off);
-        assertFalse(
-                Reported.is(scene.maintenances.awaitReady("patch", Reason.Restored), ConditionType.ClientsAffected));
+        assertFalse(ReportedStatus.is(
+                scene.maintenances.awaitReady("patch", Reason.Restored), ConditionType.ClientsAffected));
     }
 }

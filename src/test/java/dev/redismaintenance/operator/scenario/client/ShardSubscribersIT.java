@@ -7,7 +7,7 @@ import dev.redismaintenance.api.ConditionType;
 import dev.redismaintenance.api.Mode;
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.operator.resource.ConditionList;
-import dev.redismaintenance.operator.resource.SubscriberNotes;
+import dev.redismaintenance.operator.resource.ShardSubscribersAnnotation;
 import dev.redismaintenance.operator.support.RedirectedClient;
 import dev.redismaintenance.operator.support.Scene;
 import dev.redismaintenance.operator.support.ShardSubscriber;
@@ -39,7 +39,7 @@ class ShardSubscribersIT {
     private void end() {
         scene.mode(NAME, Mode.Off);
         NodeMaintenance ended = scene.maintenances.awaitReady(NAME, Reason.Restored);
-        assertEquals("", SubscriberNotes.text(ended));
+        assertEquals("", ShardSubscribersAnnotation.text(ended));
     }
 
     @Core

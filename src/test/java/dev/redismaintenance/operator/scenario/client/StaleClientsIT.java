@@ -13,7 +13,7 @@ import dev.redismaintenance.ground.Traffic;
 import dev.redismaintenance.kubernetes.pod.MarkText;
 import dev.redismaintenance.operator.loop.Pace;
 import dev.redismaintenance.operator.resource.ConditionList;
-import dev.redismaintenance.operator.resource.Reported;
+import dev.redismaintenance.operator.resource.ReportedStatus;
 import dev.redismaintenance.operator.support.Maintenances;
 import dev.redismaintenance.operator.support.RedirectedClient;
 import dev.redismaintenance.operator.support.Scene;
@@ -68,7 +68,7 @@ class StaleClientsIT {
     }
 
     private NodeMaintenance awaitNamed() {
-        return scene.maintenances.await(NAME, "stale clients", m -> Reported.is(m, ConditionType.StaleClients));
+        return scene.maintenances.await(NAME, "stale clients", m -> ReportedStatus.is(m, ConditionType.StaleClients));
     }
 
     private void createPodOfStaleClient() {
@@ -145,8 +145,8 @@ class StaleClientsIT {
                     .containsKey(MarkText.DRAINABLE));
 
             stale.refreshSlotMap();
-            assertFalse(
-                    Reported.is(scene.maintenances.awaitReady(NAME, Reason.InMaintenance), ConditionType.StaleClients));
+            assertFalse(ReportedStatus.is(
+                    scene.maintenances.awaitReady(NAME, Reason.InMaintenance), ConditionType.StaleClients));
         }
     }
 
@@ -166,12 +166,12 @@ class StaleClientsIT {
                 spec.setNodeName(worker);
                 spec.setWaitForClientsSeconds(15);
             });
-            assertFalse(Reported.is(awaitNamed(), ConditionType.Ready));
+            assertFalse(ReportedStatus.is(awaitNamed(), ConditionType.Ready));
             scene.stopOperator();
             scene.startOperator(Pace.DEFAULT);
 
-            assertTrue(
-                    Reported.is(scene.maintenances.awaitReady(NAME, Reason.InMaintenance), ConditionType.StaleClients));
+            assertTrue(ReportedStatus.is(
+                    scene.maintenances.awaitReady(NAME, Reason.InMaintenance), ConditionType.StaleClients));
             assertTrue(stale.redirections() > 1);
             scene.maintenances.delete(NAME);
             scene.maintenances.awaitGone(NAME);
@@ -186,12 +186,12 @@ class StaleClientsIT {
                 RunningOperator second = new RunningOperator(scene.ground.account(), scene.ground.namespace)) {
             quiet.set(key, "1");
             scene.maintenances.on(NAME, "cache-0");
-            assertFalse(
-                    Reported.is(scene.maintenances.awaitReady(NAME, Reason.InMaintenance), ConditionType.StaleClients));
+            assertFalse(ReportedStatus.is(
+                    scene.maintenances.awaitReady(NAME, Reason.InMaintenance), ConditionType.StaleClients));
 
             scene.awaitThat("the client is named", () -> {
                 assertThrows(JedisRedirectionException.class, () -> quiet.set(key, "1"));
-                return Reported.is(scene.maintenances.get(NAME).orElseThrow(), ConditionType.StaleClients);
+                return ReportedStatus.is(scene.maintenances.get(NAME).orElseThrow(), ConditionType.StaleClients);
             });
             String version =
                     scene.maintenances.get(NAME).orElseThrow().getMetadata().getResourceVersion();

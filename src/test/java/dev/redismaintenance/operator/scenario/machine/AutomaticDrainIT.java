@@ -11,7 +11,7 @@ import dev.redismaintenance.ground.PodController;
 import dev.redismaintenance.ground.RedisCluster;
 import dev.redismaintenance.ground.Traffic;
 import dev.redismaintenance.kubernetes.pod.AutomaticOptIn;
-import dev.redismaintenance.operator.resource.Automatic;
+import dev.redismaintenance.operator.resource.AutomaticMaintenance;
 import dev.redismaintenance.operator.support.ChartRelease;
 import dev.redismaintenance.operator.support.Ground;
 import dev.redismaintenance.operator.support.Maintenances;
@@ -77,7 +77,7 @@ class AutomaticDrainIT {
                 traffic.awaitWrites(200);
                 cordon(ground, true);
                 awaitDrainable(ground, cluster);
-                assertTrue(Automatic.is(maintenances.awaitReady(NODE, Reason.InMaintenance)));
+                assertTrue(AutomaticMaintenance.is(maintenances.awaitReady(NODE, Reason.InMaintenance)));
                 Awaitility.await("the eviction").atMost(PATIENCE).until(() -> evict(ground, PRIMARY));
                 Awaitility.await("the end of the evicted pod")
                         .atMost(PATIENCE)

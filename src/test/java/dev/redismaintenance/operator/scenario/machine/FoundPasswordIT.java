@@ -14,7 +14,7 @@ import dev.redismaintenance.ground.ClusterSpec;
 import dev.redismaintenance.ground.Placement;
 import dev.redismaintenance.ground.RedisCluster;
 import dev.redismaintenance.kubernetes.pod.AutomaticOptIn;
-import dev.redismaintenance.operator.resource.Automatic;
+import dev.redismaintenance.operator.resource.AutomaticMaintenance;
 import dev.redismaintenance.operator.support.ChartRelease;
 import dev.redismaintenance.operator.support.Ground;
 import dev.redismaintenance.operator.support.LiteralPassword;
@@ -65,7 +65,7 @@ class FoundPasswordIT {
             Placement before = cluster.placement();
             cordon(ground, true);
             NodeMaintenance ready = maintenances.awaitReady(NODE, Reason.InMaintenance);
-            assertTrue(Automatic.is(ready));
+            assertTrue(AutomaticMaintenance.is(ready));
             assertNull(ready.getSpec().getConnection());
             assertEquals(List.of(source, source), sources(ready));
             assertFalse(Serialization.asJson(ready).contains(PASSWORD));

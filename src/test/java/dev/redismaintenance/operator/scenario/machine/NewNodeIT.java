@@ -13,7 +13,7 @@ import dev.redismaintenance.ground.RedisCluster;
 import dev.redismaintenance.ground.Traffic;
 import dev.redismaintenance.kubernetes.ApiCalls;
 import dev.redismaintenance.kubernetes.pod.AutomaticOptIn;
-import dev.redismaintenance.operator.resource.Automatic;
+import dev.redismaintenance.operator.resource.AutomaticMaintenance;
 import dev.redismaintenance.operator.support.Ground;
 import dev.redismaintenance.operator.support.Maintenances;
 import dev.redismaintenance.plan.Reason;
@@ -92,7 +92,7 @@ class NewNodeIT {
     private static NodeMaintenance automatic(Ground ground) {
         NodeMaintenance m = new NodeMaintenance();
         m.setMetadata(ApiCalls.named(ground.namespace, NODE)
-                .addToLabels(Automatic.LABEL, "true")
+                .addToLabels(AutomaticMaintenance.LABEL, "true")
                 .build());
         m.setSpec(new NodeMaintenanceSpec());
         m.getSpec().setNodeName(NODE);

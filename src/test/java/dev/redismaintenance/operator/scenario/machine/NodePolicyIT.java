@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.redismaintenance.api.Mode;
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.api.NodeMaintenanceSpec;
-import dev.redismaintenance.operator.resource.Automatic;
+import dev.redismaintenance.operator.resource.AutomaticMaintenance;
 import dev.redismaintenance.operator.support.Ground;
 import dev.redismaintenance.tier.Core;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -56,7 +56,7 @@ class NodePolicyIT {
     void nobody_can_change_whether_a_maintenance_of_a_kubernetes_node_is_automatic() throws IOException {
         withPolicy((ground, anna, omar) -> {
             NodeMaintenance automatic = request(ground, "automatic", "worker-1");
-            automatic.getMetadata().setLabels(Map.of(Automatic.LABEL, "true"));
+            automatic.getMetadata().setLabels(Map.of(AutomaticMaintenance.LABEL, "true"));
             refused(() -> anna.resource(automatic).create());
             ground.account().resource(automatic).create();
             NodeMaintenance his = omar.resource(request(ground, "his", "worker-1")).create();
@@ -74,7 +74,7 @@ class NodePolicyIT {
             refused(() -> edit(anna, automatic, NodePolicyIT::on));
             named(anna, automatic).delete();
             refused(LABEL_STAYS, () -> patch(anna, automatic, "{'metadata': {'labels': null}}"));
-            assertTrue(Automatic.is(named(anna, automatic).get()));
+            assertTrue(AutomaticMaintenance.is(named(anna, automatic).get()));
             patch(anna, automatic, "{'metadata': {'finalizers': null}}");
             assertNull(named(anna, automatic).get());
         });
@@ -124,7 +124,7 @@ class NodePolicyIT {
     }
 
     private static String automatic(String value) {
-        return "{'" + Automatic.LABEL + "': " + value + "}";
+        return "{'" + AutomaticMaintenance.LABEL + "': " + value + "}";
     }
 
     private static void patch(KubernetesClient user, NodeMaintenance named, String json) {

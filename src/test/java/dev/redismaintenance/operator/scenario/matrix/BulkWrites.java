@@ -9,7 +9,7 @@ import java.util.concurrent.locks.LockSupport;
 import redis.clients.jedis.Protocol;
 
 /**
- * Creates heavy write load by overwriting one large value in each slot of the {@link Journal}, again and again. The
+ * Creates heavy write load by overwriting one large value in each slot of the {@link WriteJournal}, again and again. The
  * amount of data does not grow.
  */
 final class BulkWrites implements AutoCloseable {
@@ -32,7 +32,7 @@ final class BulkWrites implements AutoCloseable {
     }
 
     private void write(ClusterClient client, Duration pause) {
-        List<Integer> slots = Journal.slots();
+        List<Integer> slots = WriteJournal.slots();
         try (client) {
             for (int i = 0; !closed; i++) {
                 client.call(Protocol.Command.SET, SlotKeys.in(slots.get(i % slots.size()), "bulk"), VALUE)

@@ -87,14 +87,14 @@ record Cell(Moment moment, Way way, Victim victim, Failure failure, Operator ope
     enum Persistence {
         AOF,
         NONE,
-        /** The server has one RDB file, which was saved before the first write of the {@link Journal}. */
+        /** The server has one RDB file, which was saved before the first write of the {@link WriteJournal}. */
         RDB
     }
 
     /** Describes the cluster of a cell. The cell's {@link Control} uses an equal cluster. */
     record Setup(Persistence persistence, int replicas, int primaries, int spares, String image) {
 
-        /** Returns the {@link Moment} for the method by which this server version moves slots. */
+        /** Returns the {@link GatePhase} for the method by which this server version moves slots. */
         Moment slotMethod() {
             return switch (image) {
                 case "valkey:9.1" -> Moment.ATOMIC_VALKEY;

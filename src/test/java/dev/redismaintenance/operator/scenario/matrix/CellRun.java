@@ -1,7 +1,7 @@
 package dev.redismaintenance.operator.scenario.matrix;
 
-import static dev.redismaintenance.operator.scenario.matrix.Trial.SOURCE;
-import static dev.redismaintenance.operator.scenario.matrix.Trial.SOURCE_SHARD;
+import static dev.redismaintenance.operator.scenario.matrix.ClusterUnderTraffic.SOURCE;
+import static dev.redismaintenance.operator.scenario.matrix.ClusterUnderTraffic.SOURCE_SHARD;
 
 import dev.redismaintenance.api.Condition;
 import dev.redismaintenance.api.ConditionStatus;
@@ -39,22 +39,22 @@ final class CellRun implements AutoCloseable {
     record Result(
             Outcome outcome,
             Control control,
-            Set<Cost> announced,
+            Set<AnnouncedRisk> announced,
             Optional<String> unfinished,
             boolean returnRefused) {}
 
     private final Cell cell;
-    private final Trial trial;
+    private final ClusterUnderTraffic trial;
     private final Maintenances maintenances;
-    private final Moments moments;
+    private final TransferControl moments;
     private final HeldHandover handover;
     private final OperatorProcess operator;
 
-    CellRun(Ground ground, Cell cell, Trial trial) {
+    CellRun(Ground ground, Cell cell, ClusterUnderTraffic trial) {
         this.cell = cell;
         this.trial = trial;
         this.maintenances = new Maintenances(ground.client, trial.cluster.namespace());
-        this.moments = new Moments(trial);
+        this.moments = new TransferControl(trial);
         this.handover = new HeldHandover(trial);
         this.operator = new OperatorProcess(ground, trial, handover::around);
     }
@@ -80,9 +80,9 @@ final class CellRun implements AutoCloseable {
     private Result underLoad(String dryRun) {
         enter();
         trial.noteMemory();
-        boolean during = trial.serves(trial.presentPods(), Trial.FAILOVER);
-        Set<Cost> announced =
-                Cost.namedIn(List.of(dryRun, costs("status")), new Cost.Exposure(SOURCE, true, false, false));
+        boolean during = trial.serves(trial.presentPods(), ClusterUnderTraffic.FAILOVER);
+        Set<AnnouncedRisk> announced = AnnouncedRisk.namedIn(
+                List.of(dryRun, costs("status")), new AnnouncedRisk.Exposure(SOURCE, true, false, false));
         Optional<String> unfinished = finish();
         boolean refused = unfinished
                 .filter(ready -> ready.startsWith(Reason.InsufficientCapacity.name()))
@@ -95,14 +95,17 @@ final class CellRun implements AutoCloseable {
                             "maxmemory", String.valueOf(2 * Long.parseLong(trial.info(SOURCE, "maxmemory")))));
             unfinished = unless("the end", () -> maintenances.get(NAME).isEmpty());
         }
-        Outcome outcome = Outcome.of(trial, write -> false, during, trial.serves(trial.presentPods(), Trial.RECOVERY));
+        Outcome outcome = Outcome.of(
+                trial, write -> false, during, trial.serves(trial.presentPods(), ClusterUnderTraffic.RECOVERY));
         trial.noteMemory();
         Control control = new Control(cell.setup(), cell.failure(), List.of(), Optional.empty());
         // All other costs apply only if a server fails, and no server fails in this cell.
         return new Result(
                 outcome,
                 control,
-                announced.contains(Cost.NO_ROOM_TO_RETURN) ? Set.of(Cost.NO_ROOM_TO_RETURN) : Set.of(),
+                announced.contains(AnnouncedRisk.NO_ROOM_TO_RETURN)
+                        ? Set.of(AnnouncedRisk.NO_ROOM_TO_RETURN)
+                        : Set.of(),
                 unfinished,
                 refused);
     }
@@ -115,7 +118,8 @@ final class CellRun implements AutoCloseable {
         boolean primary = victim.equals(SOURCE) ? !trial.isReplica(victim) : ownsSlots(victim);
         Control.Position position = new Control.Position(trial.shardOf(victim), primary);
         Outage outage = new Outage(trial, cell.failure(), victim);
-        Set<Cost> announced = new HashSet<>(Cost.namedIn(List.of(dryRun, costs("status")), exposure(victim)));
+        Set<AnnouncedRisk> announced =
+                new HashSet<>(AnnouncedRisk.namedIn(List.of(dryRun, costs("status")), exposure(victim)));
         BooleanSupplier stillAtMoment = stillAtMoment(target, victim);
         moments.normalCopies();
         boolean holdsHandover = holdsHandover();
@@ -132,19 +136,22 @@ final class CellRun implements AutoCloseable {
         }
 
         boolean during = outage.survived();
-        if (!during && announced.contains(Cost.OPEN_SLOTS) && failsToCompleteMove(victim)) {
-            announced.remove(Cost.OPEN_SLOTS);
+        if (!during && announced.contains(AnnouncedRisk.OPEN_SLOTS) && failsToCompleteMove(victim)) {
+            announced.remove(AnnouncedRisk.OPEN_SLOTS);
         }
         outage.end();
         trial.recreatePods();
-        boolean after = trial.serves(trial.presentPods(), Trial.RECOVERY);
+        boolean after = trial.serves(trial.presentPods(), ClusterUnderTraffic.RECOVERY);
         if (after && cell.operator() == Operator.STOPPED) {
             trial.readKeys();
         }
         operator.start();
         Optional<String> unfinished = finish();
-        Outcome outcome =
-                Outcome.of(trial, outage::atRisk, during, after && trial.serves(trial.presentPods(), Trial.RECOVERY));
+        Outcome outcome = Outcome.of(
+                trial,
+                outage::atRisk,
+                during,
+                after && trial.serves(trial.presentPods(), ClusterUnderTraffic.RECOVERY));
         List<String> deleted = cell.moment() == Moment.POD_AWAY ? List.of(SOURCE) : List.of();
         Control control = new Control(cell.setup(), cell.failure(), deleted, Optional.of(position));
         return new Result(outcome, control, announced, unfinished, false);
@@ -158,7 +165,7 @@ final class CellRun implements AutoCloseable {
         return cell.duringMigration()
                 && cell.operator() == Operator.RUNNING
                 && cell.setup().replicas() > 0
-                && !trial.serves(trial.podsExcept(victim), Trial.PATIENCE);
+                && !trial.serves(trial.podsExcept(victim), ClusterUnderTraffic.PATIENCE);
     }
 
     private boolean ownsSlots(String pod) {
@@ -332,7 +339,9 @@ final class CellRun implements AutoCloseable {
     private Optional<String> unless(String what, BooleanSupplier reached) {
         try {
             Waiting.untilNothing(
-                    what, Trial.PATIENCE, () -> reached.getAsBoolean() ? Optional.empty() : Optional.of("not reached"));
+                    what,
+                    ClusterUnderTraffic.PATIENCE,
+                    () -> reached.getAsBoolean() ? Optional.empty() : Optional.of("not reached"));
             return Optional.empty();
         } catch (IllegalStateException e) {
             trial.note(e.getMessage());
@@ -362,9 +371,9 @@ final class CellRun implements AutoCloseable {
         return message;
     }
 
-    private Cost.Exposure exposure(String victim) {
+    private AnnouncedRisk.Exposure exposure(String victim) {
         boolean away = cell.moment() == Moment.POD_AWAY;
-        return new Cost.Exposure(victim, ownsSlots(victim), away || trial.slots(SOURCE) == 0, away);
+        return new AnnouncedRisk.Exposure(victim, ownsSlots(victim), away || trial.slots(SOURCE) == 0, away);
     }
 
     static void require(boolean seen, String otherwise) {

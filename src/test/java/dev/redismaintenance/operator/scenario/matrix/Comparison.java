@@ -38,7 +38,7 @@ record Comparison(Cell cell, CellRun.Result maintained, Control.Result control) 
         if (maintained.unfinished().isPresent()) {
             return "**unfinished**: " + maintained.unfinished().get();
         }
-        List<Cost> costs = maintained.announced().stream()
+        List<AnnouncedRisk> costs = maintained.announced().stream()
                 .filter(cost -> harms().stream().anyMatch(harm -> cost.excuses(harm, cell, control.outcome())))
                 .sorted()
                 .toList();

@@ -44,7 +44,7 @@ class ComparisonTest {
 
     @Test
     void a_cost_excuses_only_the_harm_that_it_names() {
-        Set<Cost> voters = Set.of(Cost.FEWER_VOTERS);
+        Set<AnnouncedRisk> voters = Set.of(AnnouncedRisk.FEWER_VOTERS);
 
         assertEquals(
                 "announced: fewer-voters",
@@ -52,7 +52,7 @@ class ComparisonTest {
         assertEquals(
                 "**worse**: down-after",
                 verdict(new Outcome(Set.of(), Set.of(), List.of(), List.of(), false, false), UNHARMED, true, voters));
-        assertEquals("**worse**: keys", verdict(losingKeys("a"), UNHARMED, true, Set.of(Cost.values())));
+        assertEquals("**worse**: keys", verdict(losingKeys("a"), UNHARMED, true, Set.of(AnnouncedRisk.values())));
     }
 
     @Test
@@ -61,16 +61,16 @@ class ComparisonTest {
         Outcome hidden = new Outcome(Set.of("a"), Set.of(), List.of(), List.of(), true, true);
 
         assertEquals(Set.of(Outcome.Harm.HIDDEN_KEYS), hidden.worseThan(UNHARMED, true));
-        assertTrue(Cost.MOVE_UNKNOWN.excuses(Outcome.Harm.HIDDEN_KEYS, cell, UNHARMED));
-        assertFalse(Cost.MOVE_UNKNOWN.excuses(Outcome.Harm.KEYS, cell, UNHARMED));
+        assertTrue(AnnouncedRisk.MOVE_UNKNOWN.excuses(Outcome.Harm.HIDDEN_KEYS, cell, UNHARMED));
+        assertFalse(AnnouncedRisk.MOVE_UNKNOWN.excuses(Outcome.Harm.KEYS, cell, UNHARMED));
     }
 
     @Test
     void a_cost_must_be_in_the_dry_run_and_in_the_status() {
-        Cost.Exposure voter = new Cost.Exposure("cache-0", true, true, false);
+        AnnouncedRisk.Exposure voter = new AnnouncedRisk.Exposure("cache-0", true, true, false);
 
-        assertEquals(Set.of(Cost.FEWER_VOTERS), Cost.namedIn(List.of(VOTERS, VOTERS), voter));
-        assertEquals(Set.of(), Cost.namedIn(List.of("", VOTERS), voter));
+        assertEquals(Set.of(AnnouncedRisk.FEWER_VOTERS), AnnouncedRisk.namedIn(List.of(VOTERS, VOTERS), voter));
+        assertEquals(Set.of(), AnnouncedRisk.namedIn(List.of("", VOTERS), voter));
     }
 
     @Test
@@ -78,9 +78,11 @@ class ComparisonTest {
         List<String> said =
                 List.of("While the worker is down, cache-10 has no replica: if it fails, its slots are unavailable");
 
-        assertEquals(Set.of(Cost.NO_REPLICA), Cost.namedIn(said, new Cost.Exposure("cache-10", true, true, true)));
-        assertEquals(Set.of(), Cost.namedIn(said, new Cost.Exposure("cache-1", true, true, true)));
-        assertEquals(Set.of(), Cost.namedIn(said, new Cost.Exposure("cache-10", true, true, false)));
+        assertEquals(
+                Set.of(AnnouncedRisk.NO_REPLICA),
+                AnnouncedRisk.namedIn(said, new AnnouncedRisk.Exposure("cache-10", true, true, true)));
+        assertEquals(Set.of(), AnnouncedRisk.namedIn(said, new AnnouncedRisk.Exposure("cache-1", true, true, true)));
+        assertEquals(Set.of(), AnnouncedRisk.namedIn(said, new AnnouncedRisk.Exposure("cache-10", true, true, false)));
     }
 
     @Test
@@ -92,10 +94,12 @@ class ComparisonTest {
     @Test
     void a_refused_return_passes_only_if_it_was_announced() {
         Control same = new Control(FROZEN_TARGET.setup(), FROZEN_TARGET.failure(), List.of(), Optional.empty());
-        for (Cost cost : Cost.values()) {
+        for (AnnouncedRisk cost : AnnouncedRisk.values()) {
             CellRun.Result refused = new CellRun.Result(UNHARMED, same, Set.of(cost), Optional.empty(), true);
             assertEquals(
-                    cost == Cost.NO_ROOM_TO_RETURN ? "announced: no-room-to-return" : "**worse**: return-refused",
+                    cost == AnnouncedRisk.NO_ROOM_TO_RETURN
+                            ? "announced: no-room-to-return"
+                            : "**worse**: return-refused",
                     new Comparison(FROZEN_TARGET, refused, new Control.Result(UNHARMED, false)).verdict());
         }
     }
@@ -104,13 +108,18 @@ class ComparisonTest {
         return new Outcome(Set.of(keys), Set.of(keys), List.of(), List.of(), true, true);
     }
 
-    private static String verdict(Outcome maintained, Outcome control, boolean failsOver, Set<Cost> announced) {
+    private static String verdict(
+            Outcome maintained, Outcome control, boolean failsOver, Set<AnnouncedRisk> announced) {
         return compare(maintained, control, failsOver, announced, Optional.empty())
                 .verdict();
     }
 
     private static Comparison compare(
-            Outcome maintained, Outcome control, boolean failsOver, Set<Cost> announced, Optional<String> unfinished) {
+            Outcome maintained,
+            Outcome control,
+            boolean failsOver,
+            Set<AnnouncedRisk> announced,
+            Optional<String> unfinished) {
         Control same = new Control(FROZEN_TARGET.setup(), FROZEN_TARGET.failure(), List.of(), Optional.empty());
         return new Comparison(
                 FROZEN_TARGET,

@@ -26,10 +26,10 @@ record Control(Setup setup, Failure failure, List<String> deleted, Optional<Posi
     /** @param failsOver whether the victim was a primary with a replica */
     record Result(Outcome outcome, boolean failsOver) {}
 
-    Result run(Trial trial) {
+    Result run(ClusterUnderTraffic trial) {
         if (victim.isEmpty()) {
             Outage.awaitTime(Instant.now().plus(UNDER_LOAD));
-            boolean serves = trial.serves(trial.presentPods(), Trial.RECOVERY);
+            boolean serves = trial.serves(trial.presentPods(), ClusterUnderTraffic.RECOVERY);
             return new Result(Outcome.of(trial, write -> false, serves, serves), false);
         }
         for (String away : deleted) {
@@ -45,11 +45,11 @@ record Control(Setup setup, Failure failure, List<String> deleted, Optional<Posi
         boolean during = outage.survived();
         outage.end();
         trial.recreatePods();
-        boolean after = trial.serves(trial.presentPods(), Trial.RECOVERY);
+        boolean after = trial.serves(trial.presentPods(), ClusterUnderTraffic.RECOVERY);
         return new Result(Outcome.of(trial, outage::atRisk, during, after), failsOver);
     }
 
-    private void awaitFailover(Trial trial, int shard) {
+    private void awaitFailover(ClusterUnderTraffic trial, int shard) {
         trial.await("a replica has replaced the deleted pod", () -> {
             String primary = trial.primaryOf(shard).orElseThrow();
             return trial.replicasOf(primary).stream()
@@ -58,7 +58,7 @@ record Control(Setup setup, Failure failure, List<String> deleted, Optional<Posi
                             .count()
                     == setup.replicas() - 1;
         });
-        if (!trial.serves(trial.presentPods(), Trial.RECOVERY)) {
+        if (!trial.serves(trial.presentPods(), ClusterUnderTraffic.RECOVERY)) {
             throw new IllegalStateException("The control does not serve after the deletion of the pod.");
         }
     }
@@ -67,14 +67,14 @@ record Control(Setup setup, Failure failure, List<String> deleted, Optional<Posi
      * Returns the pod that has this role in this shard. Without a maintenance, the shard may have no such pod. The
      * victim is then the spare node, or else the only server of the shard.
      */
-    private Optional<String> withRole(Trial trial, Position position) {
+    private Optional<String> withRole(ClusterUnderTraffic trial, Position position) {
         Optional<String> primary = trial.primaryOf(position.shard());
         return position.primary()
                 ? primary
                 : primary.flatMap(p -> trial.replicasOf(p).stream().findFirst());
     }
 
-    private String pod(Trial trial, Position position) {
+    private String pod(ClusterUnderTraffic trial, Position position) {
         return withRole(trial, position)
                 .orElseGet(() -> setup.spares() > 0
                         ? trial.spare()

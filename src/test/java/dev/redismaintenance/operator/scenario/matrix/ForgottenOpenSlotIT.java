@@ -1,6 +1,6 @@
 package dev.redismaintenance.operator.scenario.matrix;
 
-import static dev.redismaintenance.operator.scenario.matrix.Trial.SOURCE;
+import static dev.redismaintenance.operator.scenario.matrix.ClusterUnderTraffic.SOURCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -42,15 +42,15 @@ class ForgottenOpenSlotIT {
     @Test
     void a_moved_key_that_the_successor_of_the_source_misses_is_back_when_the_move_is_complete(@TempDir Path logs) {
         Servers.installed(cell.setup().image());
-        try (Ground ground = new Ground(Trial.MACHINES);
-                Trial trial = new Trial(ground, cell.setup(), cell.failure(), logs);
+        try (Ground ground = new Ground(ClusterUnderTraffic.MACHINES);
+                ClusterUnderTraffic trial = new ClusterUnderTraffic(ground, cell.setup(), cell.failure(), logs);
                 OperatorProcess operator = new OperatorProcess(ground, trial, UnaryOperator.identity())) {
             Maintenances maintenances = new Maintenances(ground.client, trial.cluster.namespace());
             Outage outage = new Outage(trial, cell.failure(), SOURCE);
             int slots = trial.slots(SOURCE);
             operator.startKillable();
             maintenances.on("patch", SOURCE, spec -> spec.setDemoteNode(false));
-            String first = new Moments(trial).awaitMigration(slots);
+            String first = new TransferControl(trial).awaitMigration(slots);
             operator.close();
             migrateKey(trial, first.equals("cache-0") ? "cache-2" : "cache-0");
 
@@ -64,12 +64,12 @@ class ForgottenOpenSlotIT {
 
             operator.start();
             maintenances.awaitReady("patch", Reason.InMaintenance);
-            assertTrue(trial.serves(trial.presentPods(), Trial.RECOVERY));
+            assertTrue(trial.serves(trial.presentPods(), ClusterUnderTraffic.RECOVERY));
             assertEquals(Set.of(), trial.readKeys());
         }
     }
 
-    private void migrateKey(Trial trial, String target) {
+    private void migrateKey(ClusterUnderTraffic trial, String target) {
         int slot = JedisClusterCRC16.getSlot(key);
         HostAndPort address = trial.cluster.address(target);
         trial.ask(target, jedis -> jedis.clusterSetSlotImporting(slot, trial.nodeId(SOURCE)));

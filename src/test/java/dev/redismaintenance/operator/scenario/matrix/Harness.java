@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /** Runs cells with their controls. Any number of threads may use it at a time. */
 final class Harness implements AutoCloseable {
-    private final Ground ground = new Ground(Trial.MACHINES + 2 * Cells.OF_WORKERS.size());
+    private final Ground ground = new Ground(ClusterUnderTraffic.MACHINES + 2 * Cells.OF_WORKERS.size());
     private final Map<Control, CompletableFuture<Control.Result>> controls = new ConcurrentHashMap<>();
     private final AtomicInteger controlRuns = new AtomicInteger();
     private final Path logs;
@@ -45,7 +45,7 @@ final class Harness implements AutoCloseable {
     }
 
     private CellRun.Result maintainPod(Cell cell, Path directory) {
-        try (Trial trial = new Trial(ground, cell.setup(), cell.failure(), directory);
+        try (ClusterUnderTraffic trial = new ClusterUnderTraffic(ground, cell.setup(), cell.failure(), directory);
                 CellRun maintained = new CellRun(ground, cell, trial)) {
             return maintained.run();
         }
@@ -57,13 +57,14 @@ final class Harness implements AutoCloseable {
      */
     private CellRun.Result maintainWorkers(Cell cell, Path directory) {
         List<String> layout = new ArrayList<>(ground.kubelet.nodes());
-        int own = Trial.MACHINES + 2 * Cells.OF_WORKERS.indexOf(cell);
+        int own = ClusterUnderTraffic.MACHINES + 2 * Cells.OF_WORKERS.indexOf(cell);
         List<String> workers =
                 List.copyOf(layout.subList(own, own + (cell.moment() == Cell.Moment.BETWEEN_FAILOVERS ? 1 : 2)));
         // The indexes 1 and 2 are the ordinals of the pods in WorkerCellRun.SOURCES.
         layout.set(1, workers.get(0));
         layout.set(2, workers.get(workers.size() - 1));
-        try (Trial trial = new Trial(ground, cell.setup(), cell.failure(), directory, layout);
+        try (ClusterUnderTraffic trial =
+                        new ClusterUnderTraffic(ground, cell.setup(), cell.failure(), directory, layout);
                 WorkerCellRun maintained = new WorkerCellRun(ground, cell, trial, workers)) {
             return maintained.run();
         }
@@ -77,7 +78,8 @@ final class Harness implements AutoCloseable {
             controlRuns.incrementAndGet();
             own.completeAsync(
                     () -> {
-                        try (Trial trial = new Trial(ground, control.setup(), control.failure(), directory)) {
+                        try (ClusterUnderTraffic trial =
+                                new ClusterUnderTraffic(ground, control.setup(), control.failure(), directory)) {
                             return control.run(trial);
                         }
                     },

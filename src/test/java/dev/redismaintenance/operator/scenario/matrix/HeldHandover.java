@@ -18,12 +18,12 @@ final class HeldHandover {
     /** The servers give up a manual failover after five seconds. */
     private static final int PAUSE_MILLIS = 4000;
 
-    private final Trial trial;
+    private final ClusterUnderTraffic trial;
     private final CompletableFuture<String> replica = new CompletableFuture<>();
     private final CountDownLatch released = new CountDownLatch(1);
     private volatile boolean armed;
 
-    HeldHandover(Trial trial) {
+    HeldHandover(ClusterUnderTraffic trial) {
         this.trial = trial;
     }
 
@@ -49,7 +49,7 @@ final class HeldHandover {
 
     private void hold(Servers real, Endpoint endpoint) throws Exception {
         String pod = trial.podAt(endpoint.host());
-        String primary = trial.primaryOf(Trial.SOURCE_SHARD).orElseThrow();
+        String primary = trial.primaryOf(ClusterUnderTraffic.SOURCE_SHARD).orElseThrow();
         trial.ask(pod, jedis -> jedis.clientPause(PAUSE_MILLIS, ClientPauseMode.WRITE));
         trial.ask(
                 primary,
@@ -61,7 +61,8 @@ final class HeldHandover {
 
     /** Returns the replica that was asked to take over. */
     String awaitReplica() {
-        return replica.orTimeout(Trial.PATIENCE.toSeconds(), TimeUnit.SECONDS).join();
+        return replica.orTimeout(ClusterUnderTraffic.PATIENCE.toSeconds(), TimeUnit.SECONDS)
+                .join();
     }
 
     /** Lets the operator's call return. */

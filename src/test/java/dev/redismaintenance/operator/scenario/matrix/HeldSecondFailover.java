@@ -15,12 +15,12 @@ final class HeldSecondFailover {
     /** The replicas that the operator has chosen. */
     record Replicas(String first, String second) {}
 
-    private final Trial trial;
+    private final ClusterUnderTraffic trial;
     private final CompletableFuture<String> first = new CompletableFuture<>();
     private final CompletableFuture<String> second = new CompletableFuture<>();
     private final CompletableFuture<Boolean> send = new CompletableFuture<>();
 
-    HeldSecondFailover(Trial trial) {
+    HeldSecondFailover(ClusterUnderTraffic trial) {
         this.trial = trial;
     }
 
@@ -48,8 +48,8 @@ final class HeldSecondFailover {
     }
 
     Replicas await() {
-        String held =
-                second.orTimeout(Trial.PATIENCE.toSeconds(), TimeUnit.SECONDS).join();
+        String held = second.orTimeout(ClusterUnderTraffic.PATIENCE.toSeconds(), TimeUnit.SECONDS)
+                .join();
         return new Replicas(first.join(), held);
     }
 

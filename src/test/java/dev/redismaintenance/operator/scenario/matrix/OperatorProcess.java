@@ -12,16 +12,16 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
 
-/** Runs the operator for one {@link Trial}. The test can stop the operator and start it again. */
+/** Runs the operator for one {@link ClusterUnderTraffic}. The test can stop the operator and start it again. */
 final class OperatorProcess implements AutoCloseable {
     private static final Duration LEASE = Duration.ofSeconds(8);
 
     private final Ground ground;
-    private final Trial trial;
+    private final ClusterUnderTraffic trial;
     private final UnaryOperator<Servers> servers;
     private Optional<Runnable> stop = Optional.empty();
 
-    OperatorProcess(Ground ground, Trial trial, UnaryOperator<Servers> servers) {
+    OperatorProcess(Ground ground, ClusterUnderTraffic trial, UnaryOperator<Servers> servers) {
         this.ground = ground;
         this.trial = trial;
         this.servers = servers;

@@ -24,11 +24,12 @@ final class Outage {
      * A primary that is cut off or has just restarted keeps accepting writes for this long, until it learns its true
      * state.
      */
-    static final Duration UNAWARE = Trial.NODE_TIMEOUT.multipliedBy(2).plusSeconds(1);
+    static final Duration UNAWARE =
+            ClusterUnderTraffic.NODE_TIMEOUT.multipliedBy(2).plusSeconds(1);
 
     private static final Duration BEHIND = Duration.ofMillis(500);
 
-    private final Trial trial;
+    private final ClusterUnderTraffic trial;
     private final Failure failure;
     private final String victim;
     private final String pod;
@@ -42,7 +43,7 @@ final class Outage {
     private Instant ended = Instant.MIN;
 
     /** Reads all facts about the victim in advance, so that {@link #begin} takes little time. */
-    Outage(Trial trial, Failure failure, String victim) {
+    Outage(ClusterUnderTraffic trial, Failure failure, String victim) {
         this.trial = trial;
         this.failure = failure;
         this.victim = victim;
@@ -97,12 +98,12 @@ final class Outage {
         if (failure == Failure.RESTARTED) {
             awaitRestart();
             awaitTime(began.plus(UNAWARE));
-            return trial.serves(trial.presentPods(), Trial.FAILOVER);
+            return trial.serves(trial.presentPods(), ClusterUnderTraffic.FAILOVER);
         }
         List<String> others = trial.podsExcept(victim);
         trial.await("the failure is noticed", () -> others.stream().anyMatch(other -> trial.suspects(other, nodeId)));
         awaitTime(began.plus(UNAWARE));
-        return trial.serves(others, Trial.FAILOVER);
+        return trial.serves(others, ClusterUnderTraffic.FAILOVER);
     }
 
     void end() {
@@ -144,7 +145,7 @@ final class Outage {
      * Returns whether a failover of the victim could lose this write even without a maintenance. That holds for writes
      * that the victim acknowledged around its failure or just after its return.
      */
-    boolean atRisk(Journal.Write write) {
+    boolean atRisk(WriteJournal.Write write) {
         Instant time = write.acknowledged();
         boolean atFailure = time.isAfter(began.minus(REPLICATION_LAG)) && time.isBefore(began.plus(UNAWARE));
         boolean atReturn = time.isAfter(ended) && time.isBefore(ended.plus(UNAWARE));

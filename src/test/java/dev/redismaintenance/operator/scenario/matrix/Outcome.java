@@ -37,10 +37,14 @@ record Outcome(
         RETURN_REFUSED
     }
 
-    static Outcome of(Trial trial, Predicate<Journal.Write> atRisk, boolean servesDuring, boolean servesAfter) {
+    static Outcome of(
+            ClusterUnderTraffic trial,
+            Predicate<WriteJournal.Write> atRisk,
+            boolean servesDuring,
+            boolean servesAfter) {
         var lost = trial.lostWrites().stream()
-                .collect(
-                        Collectors.partitioningBy(atRisk, Collectors.mapping(Journal.Write::key, Collectors.toList())));
+                .collect(Collectors.partitioningBy(
+                        atRisk, Collectors.mapping(WriteJournal.Write::key, Collectors.toList())));
         Set<String> gone = trial.readKeys();
         return new Outcome(trial.lostKeys(), gone, lost.get(false), lost.get(true), servesDuring, servesAfter);
     }

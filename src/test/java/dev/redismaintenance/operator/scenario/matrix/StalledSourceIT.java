@@ -1,6 +1,6 @@
 package dev.redismaintenance.operator.scenario.matrix;
 
-import static dev.redismaintenance.operator.scenario.matrix.Trial.SOURCE;
+import static dev.redismaintenance.operator.scenario.matrix.ClusterUnderTraffic.SOURCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -25,10 +25,10 @@ class StalledSourceIT {
     @Test
     void a_new_operator_cancels_the_task_before_the_replaced_source_can_hand_over_old_data(@TempDir Path logs) {
         Servers.installed(cell.setup().image());
-        try (Ground ground = new Ground(Trial.MACHINES);
-                Trial trial = new Trial(ground, cell.setup(), cell.failure(), logs);
+        try (Ground ground = new Ground(ClusterUnderTraffic.MACHINES);
+                ClusterUnderTraffic trial = new ClusterUnderTraffic(ground, cell.setup(), cell.failure(), logs);
                 OperatorProcess operator = new OperatorProcess(ground, trial, UnaryOperator.identity())) {
-            Moments moments = new Moments(trial);
+            TransferControl moments = new TransferControl(trial);
             Outage outage = new Outage(trial, cell.failure(), SOURCE);
             operator.startKillable();
             moments.slowCopies();
@@ -47,7 +47,7 @@ class StalledSourceIT {
             trial.await("the old source follows its successor", () -> trial.isReplica(SOURCE));
             Outage.awaitTime(Instant.now().plus(Outage.UNAWARE));
 
-            assertTrue(trial.serves(trial.presentPods(), Trial.RECOVERY));
+            assertTrue(trial.serves(trial.presentPods(), ClusterUnderTraffic.RECOVERY));
             Outcome outcome = Outcome.of(trial, outage::atRisk, true, true);
             assertEquals(List.of(), outcome.lostWrites());
             assertEquals(Set.of(), outcome.lostKeys());

@@ -19,16 +19,16 @@ import java.util.stream.Collectors;
 
 /** Runs a cell that maintains the workers of two primaries. Each maintenance has the name of its worker. */
 final class WorkerCellRun implements AutoCloseable {
-    private static final List<String> SOURCES = List.of(Trial.SOURCE, "cache-2");
+    private static final List<String> SOURCES = List.of(ClusterUnderTraffic.SOURCE, "cache-2");
 
     private final Cell cell;
-    private final Trial trial;
+    private final ClusterUnderTraffic trial;
     private final List<String> workers;
     private final Maintenances maintenances;
     private final HeldSecondFailover failover;
     private final OperatorProcess operator;
 
-    WorkerCellRun(Ground ground, Cell cell, Trial trial, List<String> workers) {
+    WorkerCellRun(Ground ground, Cell cell, ClusterUnderTraffic trial, List<String> workers) {
         this.cell = cell;
         this.trial = trial;
         this.workers = workers;
@@ -61,14 +61,17 @@ final class WorkerCellRun implements AutoCloseable {
         boolean during = outage.survived();
         outage.end();
         trial.recreatePods();
-        boolean after = trial.serves(trial.presentPods(), Trial.RECOVERY);
+        boolean after = trial.serves(trial.presentPods(), ClusterUnderTraffic.RECOVERY);
         if (after && cell.operator() == Operator.STOPPED) {
             trial.readKeys();
         }
         operator.start();
         Optional<String> unfinished = finish();
-        Outcome outcome =
-                Outcome.of(trial, outage::atRisk, during, after && trial.serves(trial.presentPods(), Trial.RECOVERY));
+        Outcome outcome = Outcome.of(
+                trial,
+                outage::atRisk,
+                during,
+                after && trial.serves(trial.presentPods(), ClusterUnderTraffic.RECOVERY));
         List<String> deleted = cell.moment() == Moment.TWO_AWAY ? SOURCES : List.of();
         Control control = new Control(cell.setup(), cell.failure(), deleted, Optional.of(position));
         return new CellRun.Result(outcome, control, Set.of(), unfinished, false);
@@ -93,9 +96,9 @@ final class WorkerCellRun implements AutoCloseable {
         if (cell.moment() == Moment.TWO_AWAY) {
             SOURCES.forEach(trial::deletePod);
         }
-        String target = trial.primaryOf(Trial.SOURCE_SHARD).orElseThrow();
+        String target = trial.primaryOf(ClusterUnderTraffic.SOURCE_SHARD).orElseThrow();
         return switch (cell.victim()) {
-            case SOURCE -> Trial.SOURCE;
+            case SOURCE -> ClusterUnderTraffic.SOURCE;
             case TARGET -> target;
             case OTHER_COPY ->
                 trial.replicasOf(target).stream()
@@ -134,7 +137,7 @@ final class WorkerCellRun implements AutoCloseable {
         try {
             Waiting.untilNothing(
                     what,
-                    Trial.PATIENCE,
+                    ClusterUnderTraffic.PATIENCE,
                     () -> workers.stream().filter(reached.negate()).findFirst());
             return Optional.empty();
         } catch (IllegalStateException e) {

@@ -14,7 +14,7 @@ import dev.redismaintenance.kubernetes.client.Fabric8Kubernetes;
 import dev.redismaintenance.operator.observe.ClusterOverview;
 import dev.redismaintenance.operator.support.Ground;
 import dev.redismaintenance.plan.FailureDomain;
-import dev.redismaintenance.plan.repair.PlacementRepair;
+import dev.redismaintenance.plan.repair.PlacementRepairSearch;
 import dev.redismaintenance.plan.repair.RepairAdvice;
 import dev.redismaintenance.server.ConnectionSettings;
 import dev.redismaintenance.server.Endpoint;
@@ -201,7 +201,7 @@ class MovedReplicaIT {
             Process shell = paste(cluster, "valkey:9.1", advice());
 
             assertTrue(shell.waitFor(PATIENCE));
-            await().atMost(PATIENCE).until(() -> view().agreed() && !PlacementRepair.isNeeded(view()));
+            await().atMost(PATIENCE).until(() -> view().agreed() && !PlacementRepairSearch.isNeeded(view()));
             for (String pod : cluster.pods()) {
                 assertEquals(
                         List.of("yes"),
@@ -225,7 +225,7 @@ class MovedReplicaIT {
 
     private String advice() throws KubernetesException {
         ClusterView view = view();
-        String advice = new RepairAdvice(FailureDomain.WORKER).of(view, PlacementRepair.plan(view, true));
+        String advice = new RepairAdvice(FailureDomain.WORKER).of(view, PlacementRepairSearch.plan(view, true));
         return advice.split(": ", 2)[1];
     }
 

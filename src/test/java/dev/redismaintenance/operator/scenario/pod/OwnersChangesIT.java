@@ -8,7 +8,7 @@ import dev.redismaintenance.api.Mode;
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.ground.Placement;
 import dev.redismaintenance.operator.resource.ConditionList;
-import dev.redismaintenance.operator.resource.RunNotes;
+import dev.redismaintenance.operator.resource.ServerRunAnnotation;
 import dev.redismaintenance.operator.support.Scene;
 import dev.redismaintenance.plan.Reason;
 import java.time.Duration;
@@ -43,7 +43,7 @@ class OwnersChangesIT {
             scene.maintenances.await(
                     "patch",
                     "the new node is in place",
-                    m -> RunNotes.of(m)
+                    m -> ServerRunAnnotation.of(m)
                             .filter(run -> run.node().value().equals(id))
                             .isPresent());
 
@@ -55,7 +55,7 @@ class OwnersChangesIT {
                         .inNamespace(scene.ground.namespace)
                         .withName("patch")
                         .edit(m -> {
-                            m.getMetadata().getAnnotations().remove(RunNotes.ANNOTATION);
+                            m.getMetadata().getAnnotations().remove(ServerRunAnnotation.ANNOTATION);
                             return m;
                         });
             }

@@ -37,11 +37,11 @@ final class Administrator implements Oracle {
     private static final Pattern UNREADY = Pattern.compile("not ready or being replaced: ([a-z0-9-]+)");
     private static final Pattern FORGET = Pattern.compile("CLUSTER FORGET ([0-9a-f]{40})");
 
-    private final Run run;
-    private final Refusals refusals;
+    private final CaseRun run;
+    private final WebhookAnswerLog refusals;
     private final Map<String, Integer> unnamedFor = new HashMap<>();
 
-    Administrator(Run run, Refusals refusals) {
+    Administrator(CaseRun run, WebhookAnswerLog refusals) {
         this.run = run;
         this.refusals = refusals;
     }
@@ -52,10 +52,10 @@ final class Administrator implements Oracle {
      */
     @Override
     public void afterSecond() {
-        List<Refusals.Held> all = refusals.held();
+        List<WebhookAnswerLog.Held> all = refusals.held();
         Map<String, Integer> before = Map.copyOf(unnamedFor);
         unnamedFor.clear();
-        for (Refusals.Held held : all) {
+        for (WebhookAnswerLog.Held held : all) {
             TrueCluster cluster = run.clusterOf(held.pod());
             List<String> replicas = cluster.ownsSlots(held.pod())
                     ? cluster.members(cluster.servedBy(held.pod())).stream()
@@ -87,10 +87,10 @@ final class Administrator implements Oracle {
      * removes the PodDisruptionBudgets, or else repairs the crashing servers, or else cancels all requests.
      */
     void act() {
-        List<Refusals.Held> held = refusals.held();
+        List<WebhookAnswerLog.Held> held = refusals.held();
         Optional<String> done =
                 held.stream().flatMap(one -> follow(one).stream()).findFirst().or(this::followStatus);
-        run.findings.reach(State.PERSON_ENDS_HOLD, done.isPresent());
+        run.findings.reach(CoverageGoal.PERSON_ENDS_HOLD, done.isPresent());
         boolean budgetRefuses = run.namespace.pods.known().stream()
                 .filter(pod -> refusals.isAdmitted(pod) || run.serviced.contains(run.namespace.pods.machineOf(pod)))
                 .anyMatch(pod -> !run.namespace.pods.scheduler().budgetsAllow(pod));
@@ -98,23 +98,28 @@ final class Administrator implements Oracle {
             run.findings.violated(
                     Rule.HOLD_NAMES_WAY_OUT,
                     "no refusal names a way out: "
-                            + held.stream().map(Refusals.Held::message).toList());
+                            + held.stream().map(WebhookAnswerLog.Held::message).toList());
         }
         run.story.tell("a person acts: "
                 + done.or(this::removeBudgets).or(this::repairServers).orElseGet(this::cancel));
     }
 
     /** Returns the refusal, followed by the status to which the refusal refers for the next step. */
-    private String read(Refusals.Held held) {
+    private String read(WebhookAnswerLog.Held held) {
         return held.message()
-                + NEXT_STEP.matcher(held.message()).results().findFirst()
-                        .flatMap(found -> run.maintenances().stream().filter(m -> m.getMetadata().getName().equals(found.group(1))).findFirst())
+                + NEXT_STEP
+                        .matcher(held.message())
+                        .results()
+                        .findFirst()
+                        .flatMap(found -> run.maintenances().stream()
+                                .filter(m -> m.getMetadata().getName().equals(found.group(1)))
+                                .findFirst())
                         .flatMap(m -> run.namespace.condition(m.getMetadata().getName(), ConditionType.Ready))
                         .map(ready -> "\n" + ready.getMessage())
                         .orElse("");
     }
 
-    private Optional<String> follow(Refusals.Held held) {
+    private Optional<String> follow(WebhookAnswerLog.Held held) {
         TrueCluster cluster = run.clusterOf(held.pod());
         String message = read(held);
         Optional<String> outside = podToJoin(held);
@@ -291,7 +296,7 @@ final class Administrator implements Oracle {
         return Optional.of(pod);
     }
 
-    private Optional<String> podToJoin(Refusals.Held held) {
+    private Optional<String> podToJoin(WebhookAnswerLog.Held held) {
         TrueCluster cluster = run.clusterOf(held.pod());
         String message = read(held);
         return cluster.pods().stream()

@@ -3,7 +3,7 @@ package dev.redismaintenance.operator.simulation.generator;
 import dev.redismaintenance.operator.drains.Disruption;
 import dev.redismaintenance.operator.simulation.world.Activity;
 import dev.redismaintenance.operator.simulation.world.DelayedCall;
-import dev.redismaintenance.operator.simulation.world.SharedNamespace;
+import dev.redismaintenance.operator.simulation.world.SimulatedNamespace;
 import dev.redismaintenance.operator.simulation.world.WatchedCluster;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -23,11 +23,11 @@ final class Deletions {
      */
     private static final int ELECTION_PAUSE = 20 + DelayedCall.PATIENCE;
 
-    private final Run run;
-    private final Dice dice;
-    private final SharedNamespace namespace;
+    private final CaseRun run;
+    private final RandomChoices dice;
+    private final SimulatedNamespace namespace;
 
-    Deletions(Run run, Dice dice) {
+    Deletions(CaseRun run, RandomChoices dice) {
         this.run = run;
         this.dice = dice;
         namespace = run.namespace;
@@ -89,7 +89,7 @@ final class Deletions {
     private void check(String pod, DelayedCall call, boolean behindFailover) {
         TrueCluster cluster = run.clusterOf(pod);
         call.warning().ifPresent(run.story::tell);
-        run.findings.reach(State.HANDOVER_BEFORE_DELETION, call.hasHandedOver());
+        run.findings.reach(CoverageGoal.HANDOVER_BEFORE_DELETION, call.hasHandedOver());
         if (call.response().refusal().isPresent()) {
             violated("the stop of " + pod + " is refused");
         }

@@ -17,8 +17,8 @@ final class Events {
      * @param granted an activity that ends when the first request is over. It ends in the same second with and without
      *     the operator, so that the faults overlap in the same way in both runs.
      */
-    static void draw(Run run, Dice dice, Activity granted) {
-        Dice ofRequests = dice.part();
+    static void draw(CaseRun run, RandomChoices dice, Activity granted) {
+        RandomChoices ofRequests = dice.part();
         Requests requests = new Requests(run, ofRequests);
         int series = ofRequests.any(List.of(1, 1, 1, 1, 2, 2, 2, 2, 2, 3));
         for (int i = 0; i < series; i++) {
@@ -37,14 +37,18 @@ final class Events {
      * Starts the deletions of a run. The deletions are generated last, so that a seed yields the same other events with
      * and without deletions.
      */
-    static void drawDeletions(Run run, Dice dice, Activity granted) {
+    static void drawDeletions(CaseRun run, RandomChoices dice, Activity granted) {
         some(run, dice.part(), granted, List.of(0, 1, 1, 1, 2), own -> new Deletions(run, own).any());
     }
 
     private static void some(
-            Run run, Dice dice, Activity granted, List<Integer> counts, Function<Dice, Activity> event) {
+            CaseRun run,
+            RandomChoices dice,
+            Activity granted,
+            List<Integer> counts,
+            Function<RandomChoices, Activity> event) {
         for (int left = dice.any(counts); left > 0; left--) {
-            Dice own = dice.part();
+            RandomChoices own = dice.part();
             run.start(moment(run, own, granted).then(event.apply(own)));
         }
     }
@@ -53,7 +57,7 @@ final class Events {
      * Returns an activity that waits for a random moment. The moment is either around the start of the first request,
      * or soon after the first request is over.
      */
-    private static Activity moment(Run run, Dice dice, Activity granted) {
+    private static Activity moment(CaseRun run, RandomChoices dice, Activity granted) {
 
         return dice.oneIn(2) ? run.pause(dice.between(3, 35)) : granted.then(run.pause(dice.between(0, 20)));
     }

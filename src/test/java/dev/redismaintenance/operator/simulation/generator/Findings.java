@@ -13,10 +13,10 @@ import java.util.Set;
 public final class Findings {
     private final Map<Rule, String> violations = new EnumMap<>(Rule.class);
     private final Set<Exemption> exemptions = EnumSet.noneOf(Exemption.class);
-    private final Set<State> reached = EnumSet.noneOf(State.class);
-    private final Story story;
+    private final Set<CoverageGoal> reached = EnumSet.noneOf(CoverageGoal.class);
+    private final CaseLog story;
 
-    Findings(Story story) {
+    Findings(CaseLog story) {
         this.story = story;
     }
 
@@ -29,7 +29,7 @@ public final class Findings {
         return Set.copyOf(exemptions);
     }
 
-    public Set<State> reached() {
+    public Set<CoverageGoal> reached() {
         return Set.copyOf(reached);
     }
 
@@ -51,7 +51,7 @@ public final class Findings {
         return applies;
     }
 
-    void reach(State state, boolean isSo) {
+    void reach(CoverageGoal state, boolean isSo) {
         if (isSo) {
             reached.add(state);
         }

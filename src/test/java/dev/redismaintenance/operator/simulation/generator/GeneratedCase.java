@@ -58,15 +58,15 @@ public final class GeneratedCase {
      */
     private static final int LONGEST_REPAIR = 500;
 
-    private final Run run;
+    private final CaseRun run;
     private final Map<String, String> placements = new TreeMap<>();
     private final int restBeforeEvents;
     private final RepairIsSafe repairs;
-    private final DeletedPods deleted;
+    private final RestartPlacementReplay deleted;
     private boolean repairing;
-    private final Dice events;
+    private final RandomChoices events;
     private final boolean withDeletions;
-    private final Refusals refusals;
+    private final WebhookAnswerLog refusals;
     private final Administrator administrator;
     private final VerdictIsTrue verdicts;
     private final List<Oracle> oracles;
@@ -79,10 +79,10 @@ public final class GeneratedCase {
     private int progressAt;
 
     private GeneratedCase(long seed, boolean withOperator) {
-        Dice dice = new Dice(seed);
-        run = Layout.draw(dice.part(), seed >= FIRST_SEED_WITH_REPAIR);
+        RandomChoices dice = new RandomChoices(seed);
+        run = LayoutGenerator.draw(dice.part(), seed >= FIRST_SEED_WITH_REPAIR);
         events = dice.part();
-        Dice ofRepair = dice.part();
+        RandomChoices ofRepair = dice.part();
         if (seed >= FIRST_SEED_WITH_REPAIR) {
             run.withShards()
                     .forEach(cluster -> placements.put(
@@ -92,7 +92,7 @@ public final class GeneratedCase {
         // step.
         restBeforeEvents = placements.isEmpty() ? 0 : ofRepair.between(0, 30);
         repairs = new RepairIsSafe(run);
-        deleted = new DeletedPods(run);
+        deleted = new RestartPlacementReplay(run);
         run.namespace.watchedBy(new LoopListener() {
             @Override
             public void decided(NodeMaintenance resource, Decision decision) {
@@ -106,7 +106,7 @@ public final class GeneratedCase {
         });
         withDeletions = seed >= FIRST_SEED_WITH_DELETIONS;
         run.withOperator = withOperator;
-        refusals = new Refusals(run);
+        refusals = new WebhookAnswerLog(run);
         administrator = new Administrator(run, refusals);
         verdicts = new VerdictIsTrue(run);
         oracles = withOperator
@@ -117,7 +117,7 @@ public final class GeneratedCase {
                         new NoNeedlessCopies(run, refusals),
                         new OwnersLayoutStays(run),
                         new StatusIsTrue(run),
- new MessagesAreClear(run, refusals),
+                        new MessagesAreClear(run, refusals),
                         verdicts,
                         repairs,
                         deleted,
@@ -276,7 +276,7 @@ public final class GeneratedCase {
         var end = run.namespace.world.clock().instant().plus(LONGEST_END);
         while (!isAtRest() && run.namespace.world.clock().instant().isBefore(end)) {
             second();
-            if (run.story.now() - progressAt > REST && run.story.now() % (2 * Run.STRIDE) == 0) {
+            if (run.story.now() - progressAt > REST && run.story.now() % (2 * CaseRun.STRIDE) == 0) {
                 administrator.followStatus().ifPresent(run.story::tell);
                 run.namespace.world.skip(Duration.ofMinutes(2));
             }
@@ -343,12 +343,12 @@ public final class GeneratedCase {
                 }
                 ids.add(id);
             }
-            run.findings.reach(State.EMPTY_POD_JOINED, cluster.isCopy(pod) && !id.equals(ids.get(0)));
+            run.findings.reach(CoverageGoal.EMPTY_POD_JOINED, cluster.isCopy(pod) && !id.equals(ids.get(0)));
         }
     }
 
     private void compareWith(GeneratedCase other, boolean ended) {
-        Run control = other.run;
+        CaseRun control = other.run;
         for (TrueCluster cluster : run.withShards()) {
             TrueCluster without = control.clusters.get(run.clusters.indexOf(cluster));
             int lost = cluster.servers.keysWithLostWrites();
@@ -358,7 +358,7 @@ public final class GeneratedCase {
                     without.servers.keysWithLostWrites(),
                     ended ? 0 : other.lostAtComparison.getOrDefault(without.name, 0));
             run.findings.reach(
-                    State.HARM_WITHOUT_OPERATOR,
+                    CoverageGoal.HARM_WITHOUT_OPERATOR,
                     lostWithout > lost
                             || without.missingCopies().size()
                                     > cluster.missingCopies().size());

@@ -2,7 +2,7 @@ package dev.redismaintenance.operator.simulation.generator;
 
 import dev.redismaintenance.memory.Call;
 import dev.redismaintenance.operator.simulation.world.InMemoryKubernetes;
-import dev.redismaintenance.operator.simulation.world.SharedNamespace;
+import dev.redismaintenance.operator.simulation.world.SimulatedNamespace;
 import dev.redismaintenance.snapshot.Snapshot;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
  * Checks the part of {@link Rule#INVARIANTS} that concerns the servers. At the end, it checks for
  * {@link Rule#EVERYTHING_ENDS} that no snapshot, label, cordon or changed setting is left behind.
  */
-record Invariants(Run run) implements Oracle {
+record Invariants(CaseRun run) implements Oracle {
 
     @Override
     public void afterStep() {
@@ -51,7 +51,7 @@ record Invariants(Run run) implements Oracle {
 
     @Override
     public void atEnd() {
-        SharedNamespace namespace = run.namespace;
+        SimulatedNamespace namespace = run.namespace;
         List<String> left = new ArrayList<>(namespace.kubernetes.snapshotNames());
         namespace.pods.marks().keySet().forEach(pod -> left.add("the label of " + pod));
         run.workers.stream()

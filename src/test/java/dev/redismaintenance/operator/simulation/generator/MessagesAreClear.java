@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Checks {@link Rule#MESSAGES_ARE_CLEAR} for each refusal of the webhook, and for each maintenance that is not ready. */
-record MessagesAreClear(Run run, Refusals refusals) implements Oracle {
+record MessagesAreClear(CaseRun run, WebhookAnswerLog refusals) implements Oracle {
 
     /** The aim is 300 characters. The rest is room for the warning about a deletion, and for the reason. */
     private static final int LONGEST = 350;
@@ -29,9 +29,9 @@ record MessagesAreClear(Run run, Refusals refusals) implements Oracle {
                 .flatMap(maintenance -> ConditionList.find(maintenance, ConditionType.Ready).stream())
                 .filter(ready -> ready.getStatus() == ConditionStatus.False)
                 // This message is a report: it lists every difference from the snapshot.
-.filter(ready -> !ready.getMessage().contains("not as recorded: "))
-.map(Condition::getMessage);
-        Stream.concat(refusals.held().stream().map(Refusals.Held::message), statuses)
+                .filter(ready -> !ready.getMessage().contains("not as recorded: "))
+                .map(Condition::getMessage);
+        Stream.concat(refusals.held().stream().map(WebhookAnswerLog.Held::message), statuses)
                 .forEach(message -> fault(message)
                         .ifPresent(fault -> run.findings.violated(Rule.MESSAGES_ARE_CLEAR, fault + ": " + message)));
     }

@@ -17,8 +17,8 @@ final class NeededPodStays implements Oracle {
      */
     private static final int SELECTION_TIME = 5;
 
-    private final Run run;
-    private final Refusals refusals;
+    private final CaseRun run;
+    private final WebhookAnswerLog refusals;
 
     /**
      * Counts the seconds for which a running operator has known of a request for a pod, or of a maintenance in a
@@ -26,7 +26,7 @@ final class NeededPodStays implements Oracle {
      */
     private final Map<String, Integer> known = new HashMap<>();
 
-    NeededPodStays(Run run, Refusals refusals) {
+    NeededPodStays(CaseRun run, WebhookAnswerLog refusals) {
         this.run = run;
         this.refusals = refusals;
         run.namespace.operators.guarantee(this::isGuaranteed);
@@ -57,7 +57,7 @@ final class NeededPodStays implements Oracle {
             now.forEach(name -> known.merge(name, 1, Integer::sum));
         }
         run.findings.reach(
-                State.SECOND_CONFIGURATION_DECIDES, run.namespace.operators.decidedBySecondConfiguration() > 0);
+                CoverageGoal.SECOND_CONFIGURATION_DECIDES, run.namespace.operators.decidedBySecondConfiguration() > 0);
     }
 
     @Override

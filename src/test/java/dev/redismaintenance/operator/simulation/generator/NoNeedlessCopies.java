@@ -23,8 +23,8 @@ final class NoNeedlessCopies implements Oracle {
      */
     private static final int DECISION_TIME = 15;
 
-    private final Run run;
-    private final Refusals refusals;
+    private final CaseRun run;
+    private final WebhookAnswerLog refusals;
     private final Pods pods;
     private final Map<String, Integer> brokenAt = new HashMap<>();
     private final Map<String, Integer> immobileAt = new HashMap<>();
@@ -43,7 +43,7 @@ final class NoNeedlessCopies implements Oracle {
 
     private Optional<String> importer = Optional.empty();
 
-    NoNeedlessCopies(Run run, Refusals refusals) {
+    NoNeedlessCopies(CaseRun run, WebhookAnswerLog refusals) {
         this.run = run;
         this.refusals = refusals;
         pods = run.namespace.pods;
@@ -123,7 +123,7 @@ final class NoNeedlessCopies implements Oracle {
         if (returns || !migrating.add(source)) {
             return;
         }
-        run.findings.reach(State.MIGRATION, true);
+        run.findings.reach(CoverageGoal.MIGRATION, true);
         String worker = pods.machineOf(source);
         boolean asked =
                 personsMaintenances(List.of(source)).anyMatch(spec -> Boolean.FALSE.equals(spec.getDemoteNode()));
@@ -186,7 +186,7 @@ final class NoNeedlessCopies implements Oracle {
                 || run.findings.exempts(Exemption.NODE_FOLLOWS_ITS_SLOTS, follows)) {
             return;
         }
-        run.findings.reach(State.BORROWED_NODE, true);
+        run.findings.reach(CoverageGoal.BORROWED_NODE, true);
         List<String> members = cluster.members(shard);
         List<String> concerned = Stream.concat(
                         members.stream(),

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
  * Generates a random fault of the operator's pods. In the run without the operator, only the evictions that accompany
  * the fault have an effect.
  */
-record OperatorFaults(Run run, Dice dice) {
+record OperatorFaults(CaseRun run, RandomChoices dice) {
     /**
      * The most external calls that an operator process makes before it is killed. One reconciliation pass makes about
      * ten to a hundred calls.

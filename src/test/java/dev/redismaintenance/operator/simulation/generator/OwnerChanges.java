@@ -4,7 +4,7 @@ import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.memory.InMemoryCluster;
 import dev.redismaintenance.operator.simulation.world.Activity;
 import dev.redismaintenance.operator.simulation.world.Owner;
-import dev.redismaintenance.operator.simulation.world.Workloads;
+import dev.redismaintenance.operator.simulation.world.SimulatedStatefulSets;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -27,8 +27,8 @@ final class OwnerChanges {
      */
     private static final int PATIENCE = 40;
 
-    private final Run run;
-    private final Dice dice;
+    private final CaseRun run;
+    private final RandomChoices dice;
     private final TrueCluster cluster;
     private final InMemoryCluster servers;
     private final Owner owner;
@@ -38,7 +38,7 @@ final class OwnerChanges {
 
     private final int shard;
 
-    OwnerChanges(Run run, Dice dice) {
+    OwnerChanges(CaseRun run, RandomChoices dice) {
         this.run = run;
         this.dice = dice;
         cluster = dice.any(run.withShards());
@@ -97,7 +97,7 @@ final class OwnerChanges {
                 }));
     }
 
-    private Workloads.StatefulSet highestSet() {
+    private SimulatedStatefulSets.StatefulSet highestSet() {
         return cluster.statefulSets.get(cluster.statefulSets.size() - 1);
     }
 
@@ -256,6 +256,6 @@ final class OwnerChanges {
         run.begin(change).act();
         cluster.changes();
         run.findings.reach(
-                State.OWNER_ACTS_DURING_MAINTENANCE, !run.maintenances().isEmpty());
+                CoverageGoal.OWNER_ACTS_DURING_MAINTENANCE, !run.maintenances().isEmpty());
     }
 }

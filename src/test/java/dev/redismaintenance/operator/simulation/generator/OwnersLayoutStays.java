@@ -11,7 +11,7 @@ import java.util.Set;
  * the roles when pods have moved to other workers.
  */
 final class OwnersLayoutStays implements Oracle {
-    private final Run run;
+    private final CaseRun run;
 
     /** The pods that a maintenance has covered since a person promoted a replica of their shard. */
     private final Set<String> maintained = new HashSet<>();
@@ -19,7 +19,7 @@ final class OwnersLayoutStays implements Oracle {
     /** The replicas that the owner has moved, and that lost their files before the other nodes learned of the move. */
     private final Set<String> unheard = new HashSet<>();
 
-    OwnersLayoutStays(Run run) {
+    OwnersLayoutStays(CaseRun run) {
         this.run = run;
     }
 
@@ -50,7 +50,7 @@ final class OwnersLayoutStays implements Oracle {
         if (!call.what().equals("failover")) {
             return;
         }
-        run.findings.reach(State.HANDOVER, true);
+        run.findings.reach(CoverageGoal.HANDOVER, true);
         cluster.servers
                 .primaryOf(pod)
                 .filter(cluster.chosenPrimaries::containsValue)

@@ -5,7 +5,7 @@ import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.memory.Call;
 import dev.redismaintenance.operator.simulation.world.InMemoryKubernetes;
 import dev.redismaintenance.operator.simulation.world.ProtectionReports;
-import dev.redismaintenance.snapshot.RepairText;
+import dev.redismaintenance.snapshot.RepairRecordText;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -19,13 +19,13 @@ import java.util.stream.Stream;
  * the {@link TrueCluster}, because the owner has asked for the repair.
  */
 final class RepairIsSafe implements Oracle {
-    private final Run run;
+    private final CaseRun run;
     private Optional<ProtectionReports> reports = Optional.empty();
 
     /** Maps the name of a cluster to the shard whose only replica a repair has taken away. */
     private final Map<String, Integer> withoutReplica = new HashMap<>();
 
-    RepairIsSafe(Run run) {
+    RepairIsSafe(CaseRun run) {
         this.run = run;
     }
 
@@ -53,7 +53,7 @@ final class RepairIsSafe implements Oracle {
     @Override
     public void afterSecond() {
         reports.ifPresent(all -> all.names()
-                .forEach(name -> run.story.tellChange("repair of " + name, RepairText.write(all.record(name)))));
+                .forEach(name -> run.story.tellChange("repair of " + name, RepairRecordText.write(all.record(name)))));
     }
 
     @Override
@@ -76,7 +76,7 @@ final class RepairIsSafe implements Oracle {
     }
 
     private void failsOver(TrueCluster cluster, String pod) {
-        run.findings.reach(State.REPAIR_FAILS_OVER, true);
+        run.findings.reach(CoverageGoal.REPAIR_FAILS_OVER, true);
         cluster.primaryFor(pod).ifPresent(primary -> cluster.chosenPrimaries.remove(cluster.servedBy(primary)));
         if (isResilient(cluster)) {
             violated("a failover to " + pod + " in a resilient cluster");
@@ -84,7 +84,7 @@ final class RepairIsSafe implements Oracle {
     }
 
     private void attaches(TrueCluster cluster, String pod, String primary) {
-        run.findings.reach(State.REPAIR_COPIES, true);
+        run.findings.reach(CoverageGoal.REPAIR_COPIES, true);
         int shard = cluster.servedBy(primary);
         boolean endsSwap = withoutReplica.remove(cluster.name, shard);
         if (!endsSwap && isResilient(cluster)) {

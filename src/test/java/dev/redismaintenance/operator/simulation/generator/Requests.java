@@ -3,8 +3,8 @@ package dev.redismaintenance.operator.simulation.generator;
 import dev.redismaintenance.api.NodeMaintenanceSpec;
 import dev.redismaintenance.operator.simulation.world.Activities;
 import dev.redismaintenance.operator.simulation.world.Activity;
-import dev.redismaintenance.operator.simulation.world.SharedNamespace;
-import dev.redismaintenance.operator.simulation.world.Workloads;
+import dev.redismaintenance.operator.simulation.world.SimulatedNamespace;
+import dev.redismaintenance.operator.simulation.world.SimulatedStatefulSets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -22,12 +22,12 @@ final class Requests {
      */
     private static final int NOTICE = 120;
 
-    private final Run run;
-    private final Dice dice;
-    private final SharedNamespace namespace;
+    private final CaseRun run;
+    private final RandomChoices dice;
+    private final SimulatedNamespace namespace;
     private final Activities activities;
 
-    Requests(Run run, Dice dice) {
+    Requests(CaseRun run, RandomChoices dice) {
         this.run = run;
         this.dice = dice;
         namespace = run.namespace;
@@ -187,7 +187,7 @@ final class Requests {
         return create.then(unlessCancelled(() -> namespace.isReleased(name) || namespace.isStalled(name)))
                 .then(Activity.onlyIf(
                         () -> namespace.isReleased(name),
-                        Activity.once(() -> run.findings.reach(State.PERSONS_MAINTENANCE_READY, true))
+                        Activity.once(() -> run.findings.reach(CoverageGoal.PERSONS_MAINTENANCE_READY, true))
                                 .then(work)))
                 .then(run.begin(name + " is deleted"))
                 .then(Activity.once(() -> namespace.kubernetes.delete(name)))
@@ -210,9 +210,9 @@ final class Requests {
         boolean cures = dice.oneIn(2);
         boolean rotates = cluster.statefulSets.get(0).first.secret().isPresent() && dice.oneIn(3);
         boolean rollsBack = !rotates && dice.oneIn(3);
-        List<Workloads.Template> before = new ArrayList<>();
+        List<SimulatedStatefulSets.Template> before = new ArrayList<>();
         Activity apply = Activity.once(() -> {
-            Workloads.Template old = cluster.statefulSets.get(0).wanted();
+            SimulatedStatefulSets.Template old = cluster.statefulSets.get(0).wanted();
             before.add(old);
             if (rotates) {
                 namespace.kubernetes.putSecret(old.secret().orElseThrow(), Map.of("password", "new"));
@@ -227,7 +227,7 @@ final class Requests {
         return run.begin("update of " + cluster.name + (rotates ? " with a new password" : ""))
                 .then(apply)
                 .then(Activity.onlyIf(() -> rollsBack, rollBack))
-                .then(() -> cluster.statefulSets.stream().allMatch(Workloads.StatefulSet::isComplete));
+                .then(() -> cluster.statefulSets.stream().allMatch(SimulatedStatefulSets.StatefulSet::isComplete));
     }
 
     private Activity unlessCancelled(Activity activity) {

@@ -18,11 +18,11 @@ final class SafePodGoes implements Oracle {
      */
     private static final int LONGEST_HOLD = 130;
 
-    private final Run run;
-    private final Refusals refusals;
+    private final CaseRun run;
+    private final WebhookAnswerLog refusals;
     private final Map<String, Integer> heldFor = new HashMap<>();
 
-    SafePodGoes(Run run, Refusals refusals) {
+    SafePodGoes(CaseRun run, WebhookAnswerLog refusals) {
         this.run = run;
         this.refusals = refusals;
     }
@@ -34,9 +34,9 @@ final class SafePodGoes implements Oracle {
 
     @Override
     public void afterSecond() {
-        List<Refusals.Held> all = refusals.held();
+        List<WebhookAnswerLog.Held> all = refusals.held();
         for (TrueCluster cluster : run.clusters) {
-            List<Refusals.Held> held = all.stream()
+            List<WebhookAnswerLog.Held> held = all.stream()
                     .filter(one -> cluster.pods().contains(one.pod()))
                     .toList();
             boolean needless = !held.isEmpty()
@@ -58,7 +58,7 @@ final class SafePodGoes implements Oracle {
      * Returns whether the held pod could stop without harm. A running primary could stop if a replica can take over
      * that is neither on a cordoned worker nor in a manual maintenance.
      */
-    private boolean isSafe(TrueCluster cluster, Refusals.Held held) {
+    private boolean isSafe(TrueCluster cluster, WebhookAnswerLog.Held held) {
         String pod = held.pod();
 
         if (cluster.primaryFor(pod).isEmpty()) {
@@ -95,7 +95,7 @@ final class SafePodGoes implements Oracle {
                 && run.personsMaintenances.values().stream().noneMatch(spec -> run.names(spec, pod));
     }
 
-    private boolean isExempt(TrueCluster cluster, Refusals.Held held) {
+    private boolean isExempt(TrueCluster cluster, WebhookAnswerLog.Held held) {
         Pods pods = run.namespace.pods;
         Set<String> released = run.releasedWorkers();
         List<String> others = cluster.pods().stream()

@@ -2,29 +2,31 @@ package dev.redismaintenance.operator.simulation.generator;
 
 import dev.redismaintenance.memory.InMemoryCluster;
 import dev.redismaintenance.operator.simulation.world.Activity;
-import dev.redismaintenance.operator.simulation.world.Workloads;
+import dev.redismaintenance.operator.simulation.world.SimulatedStatefulSets;
 import dev.redismaintenance.server.ServerException;
 
 /** Generates a random fault of a server or a worker. Each fault ends by itself. */
-record ServerFaults(Run run, Dice dice) {
+record ServerFaults(CaseRun run, RandomChoices dice) {
 
     /**
      * Chooses how a server crashes. A server without a PersistentVolumeClaim has its keys in an emptyDir, where the
      * keys survive a restart of the container.
      */
-    static Workloads.Crash crash(TrueCluster cluster, Dice dice) {
+    static SimulatedStatefulSets.Crash crash(TrueCluster cluster, RandomChoices dice) {
         boolean script = dice.oneIn(4);
         if (cluster.volumes == Volumes.NONE) {
-            return script ? Workloads.Crash.CONTAINER_STAYS_WITH_DATA : Workloads.Crash.CONTAINER_RESTARTS;
+            return script
+                    ? SimulatedStatefulSets.Crash.CONTAINER_STAYS_WITH_DATA
+                    : SimulatedStatefulSets.Crash.CONTAINER_RESTARTS;
         }
-        return script ? Workloads.Crash.CONTAINER_STAYS : Workloads.Crash.CONTAINER_ENDS;
+        return script ? SimulatedStatefulSets.Crash.CONTAINER_STAYS : SimulatedStatefulSets.Crash.CONTAINER_ENDS;
     }
 
     Activity any() {
         TrueCluster cluster = dice.any(run.withShards());
         InMemoryCluster servers = cluster.servers;
         String pod = dice.any(cluster.pods());
-        Workloads.Crash how = crash(cluster, dice);
+        SimulatedStatefulSets.Crash how = crash(cluster, dice);
         return switch (dice.between(0, 6)) {
             case 0, 1 -> fault(pod, "crashes", () -> run.workloads.crash(pod, how), () -> repair(pod));
             case 2 ->
@@ -54,7 +56,8 @@ record ServerFaults(Run run, Dice dice) {
     private Activity begin(String event) {
         return run.begin(event)
                 .then(Activity.once(() -> run.findings.reach(
-                        State.FAULT_DURING_MAINTENANCE, !run.maintenances().isEmpty())));
+                        CoverageGoal.FAULT_DURING_MAINTENANCE,
+                        !run.maintenances().isEmpty())));
     }
 
     /** Returns a fault of random duration. The fault is skipped if the server is down or already has a fault. */
@@ -82,10 +85,10 @@ record ServerFaults(Run run, Dice dice) {
     /** All servers of the worker stop at once, and start again with their files. */
     private Activity workerFails(String worker) {
         int seconds = dice.between(10, 45);
-        Dice own = dice.part();
+        RandomChoices own = dice.part();
         return Activity.once(() -> {
             for (String pod : run.namespace.on(worker)) {
-                Workloads.Crash how = crash(run.clusterOf(pod), own);
+                SimulatedStatefulSets.Crash how = crash(run.clusterOf(pod), own);
                 run.start(fault(
                         pod, "fails with " + worker, seconds, () -> run.workloads.crash(pod, how), () -> repair(pod)));
             }

@@ -27,13 +27,13 @@ final class StatusIsTrue implements Oracle {
      * each have a status. Each status omits states that last less than ten seconds, and is then written only in the
      * next reconciliation pass.
      */
-    private static final int REPORTED_WITHIN = 2 * (10 + Run.STRIDE);
+    private static final int REPORTED_WITHIN = 2 * (10 + CaseRun.STRIDE);
 
-    private final Run run;
+    private final CaseRun run;
     private final Map<String, Integer> arrivedAt = new HashMap<>();
     private Map<String, Integer> outdatedFor = Map.of();
 
-    StatusIsTrue(Run run) {
+    StatusIsTrue(CaseRun run) {
         this.run = run;
     }
 

@@ -2,9 +2,9 @@ package dev.redismaintenance.operator.simulation.generator;
 
 import dev.redismaintenance.cluster.SlotRanges;
 import dev.redismaintenance.memory.InMemoryCluster;
-import dev.redismaintenance.operator.simulation.world.SharedNamespace;
+import dev.redismaintenance.operator.simulation.world.SimulatedNamespace;
+import dev.redismaintenance.operator.simulation.world.SimulatedStatefulSets;
 import dev.redismaintenance.operator.simulation.world.WatchedCluster;
-import dev.redismaintenance.operator.simulation.world.Workloads;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -27,7 +27,7 @@ final class TrueCluster {
     final WatchedCluster watched;
     final InMemoryCluster servers;
     final Volumes volumes;
-    final List<Workloads.StatefulSet> statefulSets = new ArrayList<>();
+    final List<SimulatedStatefulSets.StatefulSet> statefulSets = new ArrayList<>();
 
     /** The shard that the owner has given each member. */
     final Map<String, Integer> shardOf = new TreeMap<>();
@@ -63,12 +63,12 @@ final class TrueCluster {
     boolean hasNewPassword;
     boolean restoreSkipped;
 
-    private final SharedNamespace namespace;
-    private final Workloads workloads;
-    private final Story story;
+    private final SimulatedNamespace namespace;
+    private final SimulatedStatefulSets workloads;
+    private final CaseLog story;
     private int changedAt = Integer.MIN_VALUE / 2;
 
-    TrueCluster(Run run, WatchedCluster watched, Volumes volumes) {
+    TrueCluster(CaseRun run, WatchedCluster watched, Volumes volumes) {
         this.namespace = run.namespace;
         this.workloads = run.workloads;
         this.story = run.story;

@@ -17,13 +17,13 @@ import java.util.Set;
 final class VerdictIsTrue implements Oracle {
     private static final int FIRST_CHECK_WITHIN = 45;
 
-    private final Run run;
+    private final CaseRun run;
     private final Map<String, ProtectedClusterStatus.Worker> objections = new HashMap<>();
     private final Set<String> withSpare = new HashSet<>();
     private boolean compared;
     private boolean crashing;
 
-    VerdictIsTrue(Run run) {
+    VerdictIsTrue(CaseRun run) {
         this.run = run;
     }
 
@@ -79,7 +79,7 @@ final class VerdictIsTrue implements Oracle {
             return;
         }
         compared = true;
-        run.findings.reach(State.VERDICT_COMPARED, true);
+        run.findings.reach(CoverageGoal.VERDICT_COMPARED, true);
         String worker = run.begun.get(0).substring(Requests.DRAIN.length());
         Optional<ProtectedClusterStatus.Worker> objection = Optional.ofNullable(objections.get(worker));
         ConditionStatus verdict =

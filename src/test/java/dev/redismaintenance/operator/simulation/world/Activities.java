@@ -9,15 +9,15 @@ import java.util.function.Consumer;
 
 /**
  * Creates the {@link Activity} objects that simulate kubectl, autoscalers, the StatefulSet controller and people in a
- * {@link SharedNamespace}.
+ * {@link SimulatedNamespace}.
  */
 public final class Activities {
     /** The seconds after which kubectl repeats a refused eviction. */
     public static final int RETRY = 5;
 
-    private final SharedNamespace namespace;
+    private final SimulatedNamespace namespace;
 
-    public Activities(SharedNamespace namespace) {
+    public Activities(SimulatedNamespace namespace) {
         this.namespace = namespace;
     }
 

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /**
- * Simulates a program or a person that acts on a {@link SharedNamespace} once per simulated second, until it is done.
+ * Simulates a program or a person that acts on a {@link SimulatedNamespace} once per simulated second, until it is done.
  */
 @FunctionalInterface
 public interface Activity {

@@ -2,7 +2,7 @@ package dev.redismaintenance.operator.simulation.world;
 
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.cluster.pod.Cordon;
-import dev.redismaintenance.operator.resource.Intent;
+import dev.redismaintenance.operator.resource.MaintenanceIntent;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
@@ -76,7 +76,7 @@ final class Cordons {
 
     private Stream<NodeMaintenance> wanting(String machine) {
         return world.kubernetes.maintenances(InMemoryKubernetes.NAMESPACE).stream().filter(m -> machine.equals(m.getSpec().getNodeName())
-                && Intent.wants(m));
+                && MaintenanceIntent.wants(m));
     }
 
     private Set<String> cordoned() {

@@ -17,13 +17,13 @@ public final class DelayedCall implements Activity {
      */
     public static final int PATIENCE = 8;
 
-    private final SharedNamespace namespace;
+    private final SimulatedNamespace namespace;
     private final Disruption request;
     private Optional<OperatorProcess> process = Optional.empty();
     private Optional<DeletionCheck.Result> result = Optional.empty();
     private int seconds;
 
-    public DelayedCall(SharedNamespace namespace, String pod, Disruption.Kind kind) {
+    public DelayedCall(SimulatedNamespace namespace, String pod, Disruption.Kind kind) {
         this.namespace = namespace;
         this.request = new Disruption(
                 InMemoryKubernetes.NAMESPACE, pod, Optional.empty(), kind, false, false, Set.of("server"));

@@ -16,9 +16,9 @@ import java.util.Optional;
  */
 public final class Disturbances {
 
-    private final SharedNamespace namespace;
+    private final SimulatedNamespace namespace;
 
-    public Disturbances(SharedNamespace namespace) {
+    public Disturbances(SimulatedNamespace namespace) {
         this.namespace = namespace;
     }
 

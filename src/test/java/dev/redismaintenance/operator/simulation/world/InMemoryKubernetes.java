@@ -7,7 +7,7 @@ import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.pod.Cordon;
 import dev.redismaintenance.cluster.pod.DisruptionBudget;
 import dev.redismaintenance.cluster.pod.EvictionResult;
-import dev.redismaintenance.cluster.pod.LeaveRequest;
+import dev.redismaintenance.cluster.pod.StopRequest;
 import dev.redismaintenance.cluster.pod.Mark;
 import dev.redismaintenance.cluster.pod.PasswordSource;
 import dev.redismaintenance.cluster.pod.PodFacts;
@@ -15,7 +15,7 @@ import dev.redismaintenance.cluster.pod.ReschedulingVerdict;
 import dev.redismaintenance.cluster.slots.Transfer;
 import dev.redismaintenance.cluster.view.Loan;
 import dev.redismaintenance.cluster.view.Placement;
-import dev.redismaintenance.cluster.view.PodRecord;
+import dev.redismaintenance.cluster.view.SnapshotRequestList;
 import dev.redismaintenance.cluster.view.RepairRecord;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
@@ -24,11 +24,11 @@ import dev.redismaintenance.kubernetes.ManagingOperator;
 import dev.redismaintenance.kubernetes.PlannedWrite;
 import dev.redismaintenance.kubernetes.PodQuery;
 import dev.redismaintenance.kubernetes.Quota;
-import dev.redismaintenance.kubernetes.RepairRequest;
-import dev.redismaintenance.kubernetes.StoredReport;
+import dev.redismaintenance.kubernetes.PlacementRepairRequest;
+import dev.redismaintenance.kubernetes.StoredProtectedCluster;
 import dev.redismaintenance.memory.Pods;
 import dev.redismaintenance.operator.gitops.Kstatus;
-import dev.redismaintenance.snapshot.PodRecordText;
+import dev.redismaintenance.snapshot.SnapshotRequestListText;
 import dev.redismaintenance.snapshot.Snapshot;
 import dev.redismaintenance.snapshot.SnapshotMap;
 import io.fabric8.kubernetes.api.model.ConfigMap;
@@ -280,7 +280,7 @@ public final class InMemoryKubernetes implements Kubernetes {
     }
 
     @Override
-    public synchronized void recordLeaveRequest(String namespace, PodFacts pod, Optional<LeaveRequest> request) {
+    public synchronized void recordStopRequest(String namespace, PodFacts pod, Optional<StopRequest> request) {
         writes++;
         pods.find(pod.name()).filter(now -> now.uid().equals(pod.uid())).ifPresent(now -> pods.request(pod.name(), request));
     }
@@ -345,9 +345,9 @@ public final class InMemoryKubernetes implements Kubernetes {
     }
 
     @Override
-    public synchronized void recordRequests(String namespace, String snapshotName, PodRecord record) {
+    public synchronized void recordRequests(String namespace, String snapshotName, SnapshotRequestList record) {
         writes++;
-        annotate(snapshotName, SnapshotMap.REQUESTS, PodRecordText.write(record));
+        annotate(snapshotName, SnapshotMap.REQUESTS, SnapshotRequestListText.write(record));
     }
 
     @Override
@@ -642,12 +642,12 @@ public final class InMemoryKubernetes implements Kubernetes {
     }
 
     @Override
-    public List<RepairRequest> repairRequests(String namespace) {
+    public List<PlacementRepairRequest> repairRequests(String namespace) {
         return reports.map(ProtectionReports::repairRequests).orElse(List.of());
     }
 
     @Override
-    public void recordRepair(String namespace, StoredReport report, RepairRecord record) throws KubernetesException {
+    public void recordRepair(String namespace, StoredProtectedCluster report, RepairRecord record) throws KubernetesException {
         reports.orElseThrow().recordRepair(report, record);
     }
 }

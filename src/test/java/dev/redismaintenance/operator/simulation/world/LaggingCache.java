@@ -4,11 +4,11 @@ import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.pod.ScaleDown;
 import dev.redismaintenance.cluster.pod.UpdatePlan;
-import dev.redismaintenance.kubernetes.DrainInput;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
-import dev.redismaintenance.kubernetes.Machine;
 import dev.redismaintenance.kubernetes.PodQuery;
+import dev.redismaintenance.kubernetes.WatchedPodsAndWorkers;
+import dev.redismaintenance.kubernetes.WorkerDrainState;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -30,22 +30,23 @@ import java.util.stream.Collectors;
  * As in production, the process sees a newer version of a pod that it has written or read directly. The cached list of
  * NodeMaintenances reflects only the process's own writes.
  */
-final class LaggingCache implements DrainInput {
+final class LaggingCache implements WatchedPodsAndWorkers {
 
     private static final String NAMESPACE = InMemoryKubernetes.NAMESPACE;
 
-    private final SharedNamespace namespace;
+    private final SimulatedNamespace namespace;
     private final Deque<Moment> pending = new ArrayDeque<>();
     private final Map<String, Read> read = new HashMap<>();
     private Optional<List<NodeMaintenance>> listed = Optional.empty();
     private Optional<Moment> delivered = Optional.empty();
     private int lag;
 
-    private record Moment(Instant at, List<PodFacts> pods, List<Machine> workers, List<NodeMaintenance> maintenances) {}
+    private record Moment(
+            Instant at, List<PodFacts> pods, List<WorkerDrainState> workers, List<NodeMaintenance> maintenances) {}
 
     private record Read(Instant at, Optional<PodFacts> pod) {}
 
-    LaggingCache(SharedNamespace namespace) {
+    LaggingCache(SimulatedNamespace namespace) {
         this.namespace = namespace;
     }
 
@@ -170,7 +171,7 @@ final class LaggingCache implements DrainInput {
     }
 
     @Override
-    public Optional<List<Machine>> machines() {
+    public Optional<List<WorkerDrainState>> machines() {
         return Optional.of(delivered.map(Moment::workers).orElseGet(namespace::workers));
     }
 
@@ -203,16 +204,16 @@ final class LaggingCache implements DrainInput {
 
     @Override
     public boolean isLeaving(String worker) {
-        return Machine.leaving(machines().orElseThrow()).contains(worker);
+        return WorkerDrainState.leaving(machines().orElseThrow()).contains(worker);
     }
 
     @Override
-    public Map<String, Set<String>> askingPods() {
+    public Map<String, Set<String>> optedInPods() {
         return namespace.isProtected() ? Map.of(NAMESPACE, Set.copyOf(namespace.pods.known())) : Map.of();
     }
 
     @Override
-    public Map<String, Set<String>> askingSets() {
+    public Map<String, Set<String>> optedInStatefulSets() {
         return namespace.isProtected() ? Map.of(NAMESPACE, statefulSets(pod -> true)) : Map.of();
     }
 
@@ -224,7 +225,7 @@ final class LaggingCache implements DrainInput {
     }
 
     @Override
-    public Map<String, Set<String>> requestedPods() {
+    public Map<String, Set<String>> podsAskedToStop() {
         return names(pod -> pod.leave().request().isPresent());
     }
 

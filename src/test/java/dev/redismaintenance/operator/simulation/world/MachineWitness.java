@@ -11,7 +11,7 @@ import dev.redismaintenance.memory.Ready;
 import dev.redismaintenance.operator.resource.Children;
 import dev.redismaintenance.operator.resource.ConditionList;
 import dev.redismaintenance.operator.resource.Finding;
-import dev.redismaintenance.operator.resource.Intent;
+import dev.redismaintenance.operator.resource.MaintenanceIntent;
 import dev.redismaintenance.plan.Reason;
 import java.util.HashMap;
 import java.util.List;
@@ -62,7 +62,7 @@ final class MachineWitness {
         boolean differs = Restoration.said(status.getConditions()).filter(c -> !c.getReason().equals(Finding.AsRecorded.name())).isPresent();
         boolean over = resource.getMetadata().getDeletionTimestamp() != null && ConditionList.find(status.getConditions(), ConditionType.Ready)
                 .filter(c -> c.getStatus() == ConditionStatus.True && ConditionList.tellsTheEnd(c)).isPresent();
-        Children.owner(resource, all()).filter(owner -> differs && over && !Intent.wants(owner))
+        Children.owner(resource, all()).filter(owner -> differs && over && !MaintenanceIntent.wants(owner))
                 .ifPresent(owner -> otherwise.computeIfAbsent(owner.getMetadata().getUid(), uid -> new TreeSet<>()).add(resource.getSpec().getPodName()));
     }
 
@@ -76,7 +76,7 @@ final class MachineWitness {
             String self = InMemoryKubernetes.NAMESPACE + "/" + resource.getMetadata().getName();
             require(children.isEmpty() && !cordon.heldFor(self), who + ready.getMessage() + ", and there are " + children + " and " + cordon);
         }
-        if (Intent.wants(resource)) {
+        if (MaintenanceIntent.wants(resource)) {
             otherwise.remove(resource.getMetadata().getUid());
             if (ready.getStatus() == ConditionStatus.True && ready.getReason().equals(Reason.InMaintenance.name())) {
                 cordon(cordon, status, who);

@@ -19,7 +19,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Simulates the operator's pods in a {@link SharedNamespace}, and the API server's calls of their webhook. A pod that
+ * Simulates the operator's pods in a {@link SimulatedNamespace}, and the API server's calls of their webhook. A pod that
  * dies is replaced.
  *
  * <p>There are two webhook configurations. The first is the main webhook. The second fails closed, and selects only the
@@ -31,7 +31,7 @@ public final class OperatorPods {
 
     private static final Duration SELECTION_TIME = Duration.ofSeconds(5);
 
-    private final SharedNamespace namespace;
+    private final SimulatedNamespace namespace;
     private final Map<String, Instant> firstAsked = new HashMap<>();
     private final List<OperatorProcess> running = new ArrayList<>();
     private Supplier<CallCounter> lives = () -> new CallCounter(0);
@@ -46,7 +46,7 @@ public final class OperatorPods {
     private int calls;
     private int decidedBySecond;
 
-    OperatorPods(SharedNamespace namespace) {
+    OperatorPods(SimulatedNamespace namespace) {
         this.namespace = namespace;
     }
 

@@ -2,28 +2,28 @@ package dev.redismaintenance.operator.simulation.world;
 
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.cluster.pod.PodFacts;
-import dev.redismaintenance.kubernetes.FreshOptIns;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
-import dev.redismaintenance.kubernetes.Machine;
+import dev.redismaintenance.kubernetes.UncachedOptIns;
+import dev.redismaintenance.kubernetes.WorkerDrainState;
 import dev.redismaintenance.memory.CallCounter;
 import dev.redismaintenance.memory.InMemoryCluster;
-import dev.redismaintenance.operator.drains.AdmissionChecks;
+import dev.redismaintenance.operator.drains.AdmissionCheckRunner;
 import dev.redismaintenance.operator.drains.AdmissionResponse;
-import dev.redismaintenance.operator.drains.AutomaticDrains;
+import dev.redismaintenance.operator.drains.AutomaticMaintenanceReconciler;
 import dev.redismaintenance.operator.drains.DeletionCheck;
 import dev.redismaintenance.operator.drains.Disruption;
 import dev.redismaintenance.operator.drains.DisruptionPolicy;
 import dev.redismaintenance.operator.drains.DisruptionRouter;
-import dev.redismaintenance.operator.drains.DrainLoop;
+import dev.redismaintenance.operator.drains.DrainCheckScheduler;
 import dev.redismaintenance.operator.drains.DrainSettings;
-import dev.redismaintenance.operator.drains.FailClosed;
-import dev.redismaintenance.operator.drains.FailClosedSource;
-import dev.redismaintenance.operator.drains.LeaveRequestRecorder;
-import dev.redismaintenance.operator.drains.PodProtection;
+import dev.redismaintenance.operator.drains.EvictionAndUpdatePolicy;
+import dev.redismaintenance.operator.drains.FailClosedMode;
+import dev.redismaintenance.operator.drains.FailClosedWorkloadFinder;
+import dev.redismaintenance.operator.drains.StopRequestRecorder;
 import dev.redismaintenance.operator.loop.DrainPreview;
 import dev.redismaintenance.operator.loop.MaintenanceLoop;
-import dev.redismaintenance.operator.protection.ClusterCheck;
+import dev.redismaintenance.operator.protection.ProtectedClusterCheck;
 import dev.redismaintenance.operator.protection.ProtectionMonitor;
 import java.time.Clock;
 import java.time.Duration;
@@ -36,7 +36,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * Simulates one operator process in a {@link SharedNamespace}, from its start until its death. Its components are wired
+ * Simulates one operator process in a {@link SimulatedNamespace}, from its start until its death. Its components are wired
  * as in production: they share their in-memory state, and die together.
  */
 public final class OperatorProcess {
@@ -46,15 +46,15 @@ public final class OperatorProcess {
      */
     private static final Duration PATIENCE = Duration.ofMillis(1500);
 
-    private final SharedNamespace namespace;
+    private final SimulatedNamespace namespace;
     private final CallCounter counter;
     private final LaggingCache cache;
     private final MaintenanceLoop loop;
-    private final AutomaticDrains drains;
+    private final DrainCheckScheduler drains;
     private final DeletionCheck deletions;
     private final DisruptionPolicy policy;
-    private final FailClosedSource failClosed;
-    private Map<DrainLoop.Place, Duration> waiting = Map.of();
+    private final FailClosedWorkloadFinder failClosed;
+    private Map<AutomaticMaintenanceReconciler.Place, Duration> waiting = Map.of();
     private final Function<ProtectionReports, ProtectionMonitor> monitors;
     private Optional<ProtectionMonitor> monitor = Optional.empty();
     private boolean frozen;
@@ -64,7 +64,7 @@ public final class OperatorProcess {
      *
      * @param requestFor how long an eviction request stays valid if nobody repeats it
      */
-    OperatorProcess(SharedNamespace namespace, CallCounter counter, Duration requestFor) {
+    OperatorProcess(SimulatedNamespace namespace, CallCounter counter, Duration requestFor) {
         this.namespace = namespace;
         this.counter = counter;
         // After bury(), the call at which the process dies throws instead of parking its thread. The counter also stops
@@ -77,26 +77,29 @@ public final class OperatorProcess {
         Optional<DrainSettings.Webhook> webhook = Optional.of(new DrainSettings.Webhook(requestFor, Set.of()));
         DrainSettings settings =
                 new DrainSettings(Set.of(DrainSettings.Trigger.values()), Duration.ofSeconds(5), webhook);
-        drains = new AutomaticDrains(
-                cache, new DrainLoop(api, loop.memory(), settings, clock), loop.memory(), now -> waiting = now);
+        drains = new DrainCheckScheduler(
+                cache,
+                new AutomaticMaintenanceReconciler(api, loop.memory(), settings, clock),
+                loop.memory(),
+                now -> waiting = now);
         monitors = reports -> new ProtectionMonitor(
-                new ClusterCheck(api, reports, loop.preview(), settings, clock),
+                new ProtectedClusterCheck(api, reports, loop.preview(), settings, clock),
                 Runnable::run,
                 latest -> reports.samples = latest,
                 (in, pods) -> {});
-        failClosed = new FailClosedSource(FailClosed.Held, cache, api, new AllOptedIn(namespace));
-        LeaveRequestRecorder requests = new LeaveRequestRecorder(
-                api, worker -> Machine.leaving(namespace.workers()).contains(worker), Runnable::run, clock);
+        failClosed = new FailClosedWorkloadFinder(FailClosedMode.Held, cache, api, new AllOptedIn(namespace));
+        StopRequestRecorder requests = new StopRequestRecorder(
+                api, worker -> WorkerDrainState.leaving(namespace.workers()).contains(worker), Runnable::run, clock);
         deletions = new DeletionCheck(cache, api, loop.shards(), requests, clock);
         policy = new DisruptionRouter(
                 cache,
-                new PodProtection(
+                new EvictionAndUpdatePolicy(
                         cache,
                         api,
                         loop.memory(),
                         requests,
                         loop.releases()::objection,
-                        new AdmissionChecks(Runnable::run, clock),
+                        new AdmissionCheckRunner(Runnable::run, clock),
                         clock),
                 (request, patience) -> CompletableFuture.completedFuture(answerAtOnce(request)));
     }
@@ -161,7 +164,7 @@ public final class OperatorProcess {
         return !frozen && !isDead();
     }
 
-    Map<DrainLoop.Place, Duration> waiting() {
+    Map<AutomaticMaintenanceReconciler.Place, Duration> waiting() {
         return waiting;
     }
 
@@ -198,7 +201,7 @@ public final class OperatorProcess {
         });
     }
 
-    private record AllOptedIn(SharedNamespace namespace) implements FreshOptIns {
+    private record AllOptedIn(SimulatedNamespace namespace) implements UncachedOptIns {
 
         @Override
         public boolean serves(String name) {

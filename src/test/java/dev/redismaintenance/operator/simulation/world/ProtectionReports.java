@@ -4,19 +4,19 @@ import dev.redismaintenance.api.ProtectedClusterStatus;
 import dev.redismaintenance.api.ProtectedClusterStatus.ClusterCondition;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.view.RepairRecord;
-import dev.redismaintenance.kubernetes.EvictionProbe;
+import dev.redismaintenance.kubernetes.DryRunEvictionResult;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.OptedInWorkload;
-import dev.redismaintenance.kubernetes.ProtectionApi;
-import dev.redismaintenance.kubernetes.RepairRequest;
-import dev.redismaintenance.kubernetes.StoredReport;
+import dev.redismaintenance.kubernetes.PlacementRepairRequest;
+import dev.redismaintenance.kubernetes.ProtectedClusterApi;
+import dev.redismaintenance.kubernetes.StoredProtectedCluster;
 import dev.redismaintenance.kubernetes.WebhookScope;
 import dev.redismaintenance.metrics.Sample;
 import dev.redismaintenance.operator.drains.DrainSettings;
-import dev.redismaintenance.operator.protection.ClusterCheck;
-import dev.redismaintenance.operator.protection.MissedHandovers;
+import dev.redismaintenance.operator.protection.MissedHandoverReporter;
+import dev.redismaintenance.operator.protection.ProtectedClusterCheck;
 import dev.redismaintenance.operator.protection.ProtectionMonitor;
-import dev.redismaintenance.snapshot.RepairText;
+import dev.redismaintenance.snapshot.RepairRecordText;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -29,10 +29,10 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Stores the ProtectedCluster resources of a {@link SharedNamespace} in memory, and runs the monitors that write them.
+ * Stores the ProtectedCluster resources of a {@link SimulatedNamespace} in memory, and runs the monitors that write them.
  * A test can set the answer that the operator's dry-run eviction gets.
  */
-public final class ProtectionReports implements ProtectionApi {
+public final class ProtectionReports implements ProtectedClusterApi {
     public final Set<String> notAnnotated = new HashSet<>();
     /**
      * The StatefulSets of {@link #notAnnotated} whose annotation {@code automatic} was removed, rather than set to
@@ -45,34 +45,35 @@ public final class ProtectionReports implements ProtectionApi {
     public final Map<String, String> placement = new HashMap<>();
 
     public final List<String> probed = new ArrayList<>();
-    public EvictionProbe.Answer answer = EvictionProbe.Answer.HELD_BY_WEBHOOK;
+    public DryRunEvictionResult.Answer answer = DryRunEvictionResult.Answer.HELD_BY_WEBHOOK;
     public WebhookScope scope = WebhookScope.SELECTED;
     public List<Sample> samples = List.of();
     public boolean onlyNamespaceAnnotated;
     public int writes;
     public boolean stopped;
 
-    private final SharedNamespace namespace;
-    private final Map<String, StoredReport> reports = new TreeMap<>();
+    private final SimulatedNamespace namespace;
+    private final Map<String, StoredProtectedCluster> reports = new TreeMap<>();
 
-    public ProtectionReports(SharedNamespace namespace) {
+    public ProtectionReports(SimulatedNamespace namespace) {
         this.namespace = namespace;
         namespace.kubernetes.reportsIn(this);
     }
 
-    List<RepairRequest> repairRequests() {
+    List<PlacementRepairRequest> repairRequests() {
         return reports.values().stream()
-                .filter(StoredReport::needsPass)
-                .map(report -> RepairRequest.of(report, workloads(InMemoryKubernetes.NAMESPACE), namespace.pods.all()))
+                .filter(StoredProtectedCluster::needsPass)
+                .map(report -> PlacementRepairRequest.of(
+                        report, workloads(InMemoryKubernetes.NAMESPACE), namespace.pods.all()))
                 .toList();
     }
 
-    void recordRepair(StoredReport report, RepairRecord record) throws KubernetesException {
-        RepairRecord stored = RepairText.read(RepairText.write(record));
+    void recordRepair(StoredProtectedCluster report, RepairRecord record) throws KubernetesException {
+        RepairRecord stored = RepairRecordText.read(RepairRecordText.write(record));
         if (!reports.replace(
                 report.name(),
                 report,
-                new StoredReport(report.name(), String.valueOf(++writes), report.status(), stored))) {
+                new StoredProtectedCluster(report.name(), String.valueOf(++writes), report.status(), stored))) {
             throw KubernetesException.ofConflict("the report has changed", null);
         }
     }
@@ -88,7 +89,7 @@ public final class ProtectionReports implements ProtectionApi {
                 Duration.ofSeconds(5),
                 Optional.of(new DrainSettings.Webhook(Duration.ofMinutes(6), Set.of()))
                         .filter(on -> webhook));
-        ClusterCheck check = new ClusterCheck(
+        ProtectedClusterCheck check = new ProtectedClusterCheck(
                 namespace.kubernetes, this, namespace.operator().preview(), settings, namespace.world.clock());
         ProtectionMonitor monitor =
                 new ProtectionMonitor(check, Runnable::run, latest -> samples = latest, (in, pods) -> {});
@@ -105,11 +106,11 @@ public final class ProtectionReports implements ProtectionApi {
         return this;
     }
 
-    /** Returns the {@link MissedHandovers} of one more operator pod. */
-    public MissedHandovers missedHandovers(Runnable counter) {
+    /** Returns the {@link MissedHandoverReporter} of one more operator pod. */
+    public MissedHandoverReporter missedHandovers(Runnable counter) {
         LaggingCache pods = new LaggingCache(namespace);
         pods.receive();
-        return new MissedHandovers(
+        return new MissedHandoverReporter(
                 pods,
                 namespace.kubernetes,
                 this,
@@ -170,37 +171,39 @@ public final class ProtectionReports implements ProtectionApi {
     }
 
     @Override
-    public List<StoredReport> reports(String in) {
+    public List<StoredProtectedCluster> reports(String in) {
         return List.copyOf(reports.values());
     }
 
     @Override
-    public StoredReport create(String in, String name) throws KubernetesException {
-        if (reports.putIfAbsent(name, new StoredReport(name, "new", Optional.empty())) != null) {
+    public StoredProtectedCluster create(String in, String name) throws KubernetesException {
+        if (reports.putIfAbsent(name, new StoredProtectedCluster(name, "new", Optional.empty())) != null) {
             throw KubernetesException.ofConflict("the report exists", null);
         }
         return reports.get(name);
     }
 
     @Override
-    public void write(String in, StoredReport report, ProtectedClusterStatus status) throws KubernetesException {
+    public void write(String in, StoredProtectedCluster report, ProtectedClusterStatus status)
+            throws KubernetesException {
         if (!reports.replace(
                 report.name(),
                 report,
-                new StoredReport(report.name(), String.valueOf(++writes), Optional.of(status), report.repair()))) {
+                new StoredProtectedCluster(
+                        report.name(), String.valueOf(++writes), Optional.of(status), report.repair()))) {
             throw KubernetesException.ofConflict("the report has changed", null);
         }
     }
 
     @Override
-    public void delete(String in, StoredReport report) {
+    public void delete(String in, StoredProtectedCluster report) {
         reports.remove(report.name());
     }
 
     @Override
-    public EvictionProbe probe(String in, String pod) {
+    public DryRunEvictionResult probe(String in, String pod) {
         probed.add(pod);
-        return new EvictionProbe(answer, "the sentence of the API server");
+        return new DryRunEvictionResult(answer, "the sentence of the API server");
     }
 
     @Override

@@ -9,7 +9,7 @@ import dev.redismaintenance.cluster.view.Placement;
 import dev.redismaintenance.operator.resource.Children;
 import dev.redismaintenance.operator.resource.ConditionList;
 import dev.redismaintenance.operator.resource.Finding;
-import dev.redismaintenance.operator.resource.Intent;
+import dev.redismaintenance.operator.resource.MaintenanceIntent;
 import dev.redismaintenance.plan.Reason;
 import java.util.List;
 import java.util.Optional;
@@ -29,7 +29,9 @@ public final class ReleasedPods {
         all.stream()
                 .filter(m -> says(m)
                         && !servesElsewhere(world, m)
-                        && Children.owner(m, all).filter(o -> !Intent.wants(o)).isEmpty())
+                        && Children.owner(m, all)
+                                .filter(o -> !MaintenanceIntent.wants(o))
+                                .isEmpty())
                 .forEach(m -> machines.add(machine(world, Children.owner(m, all).orElse(m))));
         return world.pods.known().stream()
                 .filter(pod -> machines.contains(world.pods.machineOf(pod)))
@@ -63,7 +65,7 @@ public final class ReleasedPods {
 
     private static boolean says(NodeMaintenance m) {
         Optional<Condition> ready = ConditionList.find(m, ConditionType.Ready);
-        return Intent.wants(m)
+        return MaintenanceIntent.wants(m)
                 && m.getSpec().getOverrideGates().isEmpty()
                 && ready.filter(c -> c.getStatus() == ConditionStatus.True
                                 && c.getReason().equals(Reason.InMaintenance.name()))
@@ -75,7 +77,7 @@ public final class ReleasedPods {
      * began.
      */
     private static String machine(World world, NodeMaintenance m) {
-        return Intent.hasNodeName(m)
+        return MaintenanceIntent.hasNodeName(m)
                 ? m.getSpec().getNodeName()
                 : world.kubernetes.snapshots(InMemoryKubernetes.NAMESPACE).stream()
                         .flatMap(s -> s.placement().stream())

@@ -3,8 +3,8 @@ package dev.redismaintenance.operator.simulation.world;
 import dev.redismaintenance.cluster.pod.DisruptionApproval;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.memory.Topology;
+import dev.redismaintenance.operator.drains.AutomaticMaintenanceReconciler;
 import dev.redismaintenance.operator.drains.Disruption;
-import dev.redismaintenance.operator.drains.DrainLoop;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,13 +14,13 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 
-/** Wraps a {@link SharedNamespace} with one cluster, for tests that send requests one by one and check each answer. */
+/** Wraps a {@link SimulatedNamespace} with one cluster, for tests that send requests one by one and check each answer. */
 public final class SingleCluster {
 
     public static final Duration REQUEST_FOR = Duration.ofSeconds(60);
 
     public final World world;
-    public final SharedNamespace namespace;
+    public final SimulatedNamespace namespace;
     public final Set<String> scaledDown;
     /** The pods that have taken over as the primary of a shard, with one entry for each change of a primary. */
     public final List<String> promotions = new ArrayList<>();
@@ -29,7 +29,7 @@ public final class SingleCluster {
 
     public SingleCluster(Topology topology) {
         world = new World(topology);
-        namespace = new SharedNamespace(world);
+        namespace = new SimulatedNamespace(world);
         namespace.operators.requestFor(REQUEST_FOR);
         scaledDown = namespace.scaledDown;
         primaries = primaries();
@@ -136,7 +136,7 @@ public final class SingleCluster {
         world.pods.scheduler().evictUnneeded(pod);
     }
 
-    public Map<DrainLoop.Place, Duration> waiting() {
+    public Map<AutomaticMaintenanceReconciler.Place, Duration> waiting() {
         return namespace.operator().waiting();
     }
 

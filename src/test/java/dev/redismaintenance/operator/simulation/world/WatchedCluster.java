@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Watches one cluster of a {@link SharedNamespace}. This class records the operator's commands to the servers, and
+ * Watches one cluster of a {@link SimulatedNamespace}. This class records the operator's commands to the servers, and
  * checks that the operator keeps the cluster safe.
  */
 public final class WatchedCluster {

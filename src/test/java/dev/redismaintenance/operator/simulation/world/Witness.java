@@ -17,11 +17,11 @@ import dev.redismaintenance.memory.Ready;
 import dev.redismaintenance.operator.loop.LoopListener;
 import dev.redismaintenance.operator.resource.ConditionList;
 import dev.redismaintenance.operator.resource.Finding;
-import dev.redismaintenance.operator.resource.Intent;
+import dev.redismaintenance.operator.resource.MaintenanceIntent;
 import dev.redismaintenance.operator.resource.MaintenanceRequest;
 import dev.redismaintenance.operator.resource.ProgressReader;
 import dev.redismaintenance.operator.resource.ProgressRecord.Fact;
-import dev.redismaintenance.operator.resource.Reported;
+import dev.redismaintenance.operator.resource.ReportedStatus;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.EvictionRecord;
 import dev.redismaintenance.plan.Reason;
@@ -132,7 +132,7 @@ public final class Witness implements LoopListener {
         closed.removeAll(world.pods.closed());
         for (String pod : closed) {
             boolean wanted = all().stream().anyMatch(m -> pod.equals(m.getSpec().getPodName()) && MaintenanceRequest.of(m).holds()
-                    && !ProgressReader.is(m, Fact.SERVES) && Reported.notedBegun(m));
+                    && !ProgressReader.is(m, Fact.SERVES) && ReportedStatus.notedBegun(m));
             require(!wanted || !world.pods.exists(pod), pod + " was opened, and somebody wants it closed: " + decisions);
         }
         majority.turnEnds();
@@ -144,7 +144,7 @@ public final class Witness implements LoopListener {
     public void decided(NodeMaintenance resource, Decision decision) {
         decisions.add(decision);
         String uid = resource.getMetadata().getUid();
-        if (!Intent.wants(resource) && decision instanceof Decision.Done) {
+        if (!MaintenanceIntent.wants(resource) && decision instanceof Decision.Done) {
             machines.remove(uid);
         } else if (decision instanceof Decision.Act act && act.step() instanceof Step.TakeSnapshot) {
             machines.put(uid, world.pods.machineOf(resource.getSpec().getPodName()));
@@ -175,7 +175,7 @@ public final class Witness implements LoopListener {
             teller.accept(now);
         }
         statuses++;
-        if (Intent.hasNodeName(resource)) {
+        if (MaintenanceIntent.hasNodeName(resource)) {
             whole.machine(resource, status);
             return;
         }
@@ -189,7 +189,7 @@ public final class Witness implements LoopListener {
             return;
         }
         NodeStatus node = status.getNodes().get(0);
-        Optional<String> worker = facts.flatMap(PodFacts::kubernetesNode).or(() -> Reported.lastWorker(resource, facts));
+        Optional<String> worker = facts.flatMap(PodFacts::kubernetesNode).or(() -> ReportedStatus.lastWorker(resource, facts));
         require(Objects.equals(node.getKubernetesNode(), worker.orElse(null)), who + "the worker is " + world.pods.machineOf(pod)
                 + " and not " + node.getKubernetesNode());
         boolean answers = facts.filter(PodFacts::running).isPresent();
@@ -212,7 +212,7 @@ public final class Witness implements LoopListener {
                 who + "closed: " + marked + ", and not " + find(status, ConditionType.Closed));
         snapshot(status, who);
         facts.filter(f -> f.inService().declared()).ifPresent(f -> is(status, ConditionType.EndpointsRebound,
-                (f.inService() == InServiceGate.IN_SERVICE) != Intent.wants(resource), who));
+                (f.inService() == InServiceGate.IN_SERVICE) != MaintenanceIntent.wants(resource), who));
         if (ready(status).getStatus() == ConditionStatus.True && ready(status).getReason().equals(Reason.InMaintenance.name())) {
             boolean left = ReleasedPods.hasLeft(world, resource)
                     && find(status, ConditionType.Closed).getReason().equals(Finding.ServesElsewhere.name());
@@ -233,7 +233,7 @@ public final class Witness implements LoopListener {
         if (status.getSnapshot() != null && world.kubernetes.snapshotNames().contains(status.getSnapshot().getName())
                 && (marked && status.getSnapshot().getOrigin() != SnapshotOrigin.Requested || OWN.contains(status.getSnapshot().getOrigin()))) {
             begun.put(uid, recorded(status));
-        } else if (Intent.wants(resource)) {
+        } else if (MaintenanceIntent.wants(resource)) {
             // asked for anew before the end was told
             begun.remove(uid);
         }
@@ -243,10 +243,10 @@ public final class Witness implements LoopListener {
             settings.endedWithoutRecord(resource.getSpec().getPodName());
         }
         // what is asked for next takes the place of the end in Ready
-        if (!Intent.wants(resource) && !resource.getSpec().getTakeSnapshot().isEmpty()) {
+        if (!MaintenanceIntent.wants(resource) && !resource.getSpec().getTakeSnapshot().isEmpty()) {
             said.ifPresent(c -> begun.remove(uid));
         }
-        boolean ended = !Intent.wants(resource) && ready(status).getStatus() == ConditionStatus.True && !ready(status).getReason()
+        boolean ended = !MaintenanceIntent.wants(resource) && ready(status).getStatus() == ConditionStatus.True && !ready(status).getReason()
                 .equals(Reason.SnapshotRecorded.name());
         Optional<Placement> was = ended ? Optional.ofNullable(begun.remove(uid)) : Optional.empty();
         require(was.isEmpty() || ConditionList.tellsTheEnd(ready(status)), who + "it had begun");

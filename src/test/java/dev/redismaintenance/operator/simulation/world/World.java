@@ -15,7 +15,7 @@ import dev.redismaintenance.memory.Flavour;
 import dev.redismaintenance.memory.InMemoryCluster;
 import dev.redismaintenance.memory.Knife;
 import dev.redismaintenance.memory.MemorySlotWork;
-import dev.redismaintenance.memory.Network;
+import dev.redismaintenance.memory.ClusterRouter;
 import dev.redismaintenance.memory.Pods;
 import dev.redismaintenance.memory.Timing;
 import dev.redismaintenance.memory.Topology;
@@ -56,7 +56,7 @@ import java.util.stream.Collectors;
 
 /**
  * In-memory clusters with their pods and Kubernetes around them, and the operator's loop over both. Time is the clusters': a
- * second a tick, one tick a turn, so that a run is the same every time. A test turns the loop by hand, or lets a {@link SharedNamespace}
+ * second a tick, one tick a turn, so that a run is the same every time. A test turns the loop by hand, or lets a {@link SimulatedNamespace}
  * run whole operator processes and send them requests.
  */
 public final class World {
@@ -192,7 +192,7 @@ public final class World {
     MaintenanceLoop operator(CallCounter counter, Kubernetes port, Executor questions, Executor labour,
             Consumer<InMemoryCluster> afterGroup) {
         Function<InMemoryCluster, SlotWork> work = servers -> new MemorySlotWork(servers, counter, () -> afterGroup.accept(servers));
-        Network network = new Network(clusters);
+        ClusterRouter network = new ClusterRouter(clusters);
         boolean single = clusters.size() == 1;
         MaintenanceLoop loop = new MaintenanceLoop(port, new Knife(single ? cluster : network.servers(), counter),
                 single ? work.apply(cluster) : network.slotWork(work), questions, labour, watcher, clock(), Pace.DEFAULT,

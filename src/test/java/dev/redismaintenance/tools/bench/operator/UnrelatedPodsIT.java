@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.redismaintenance.api.ConditionType;
 import dev.redismaintenance.api.Mode;
 import dev.redismaintenance.ground.ControlPlane;
-import dev.redismaintenance.operator.resource.Reported;
+import dev.redismaintenance.operator.resource.ReportedStatus;
 import dev.redismaintenance.operator.support.RedirectedClient;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.server.LocalServer;
@@ -144,7 +144,7 @@ class UnrelatedPodsIT {
                     .await(
                             KubernetesCluster.MAINTENANCE,
                             "stale clients",
-                            m -> Reported.is(m, ConditionType.StaleClients));
+                            m -> ReportedStatus.is(m, ConditionType.StaleClients));
             assertTrue(stale.redirections() > 1);
         } finally {
             cluster.leave();

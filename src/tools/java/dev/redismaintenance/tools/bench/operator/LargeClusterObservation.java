@@ -11,7 +11,7 @@ import dev.redismaintenance.memory.Pods;
 import dev.redismaintenance.memory.Topology;
 import dev.redismaintenance.operator.memory.NamespaceMemory;
 import dev.redismaintenance.operator.memory.OperatorMemory;
-import dev.redismaintenance.operator.memory.ServerAnswers;
+import dev.redismaintenance.operator.memory.ServerAnswerCache;
 import dev.redismaintenance.operator.observe.ClusterDiscovery;
 import dev.redismaintenance.operator.observe.Observation;
 import dev.redismaintenance.operator.observe.Observer;
@@ -101,7 +101,7 @@ final class LargeClusterObservation {
     Observation take() {
         try {
             List<MaintenanceRequest> all = MaintenanceRequest.of(List.of(resource));
-            Observation seen = observer.begin(all, NOW, new ServerAnswers()).look(all.get(0), false);
+            Observation seen = observer.begin(all, NOW, new ServerAnswerCache()).look(all.get(0), false);
             if (seen.situation().view().all().size() != answers.size()
                     || !seen.situation().view().agreed()) {
                 throw new IllegalStateException("not all were seen");

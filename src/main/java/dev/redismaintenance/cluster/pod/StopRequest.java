@@ -1,0 +1,34 @@
+package dev.redismaintenance.cluster.pod;
+
+import java.time.Instant;
+
+/**
+ * Records that somebody has tried to stop a pod, and that the webhook has refused the attempt for now.
+ *
+ * @param at the time of the last recorded attempt
+ */
+public record StopRequest(Kind kind, Instant at) {
+    /** The kind of request that would stop the pod. The names are stored in annotations and labels. */
+    public enum Kind {
+        /**
+         * An eviction from a worker that is cordoned or marked for removal. Such an eviction starts a maintenance of
+         * the whole worker.
+         */
+        Drain,
+        /** Any other eviction, such as an eviction by the vertical pod autoscaler. */
+        Eviction,
+        /** The rolling update of the pod's StatefulSet. */
+        Update,
+        /** A deletion by anybody but the StatefulSet controller. */
+        Deletion,
+        /** A resize in place that restarts the server. */
+        Resize,
+        /** A scale-down of the StatefulSet removes the pod permanently. */
+        ScaleDown;
+
+        /** Returns whether the request waits only for a failover. The webhook itself creates the maintenance for such a request. */
+        public boolean isDeletion() {
+            return this == Deletion || this == Resize || this == ScaleDown;
+        }
+    }
+}

@@ -1,0 +1,95 @@
+package dev.redismaintenance.kubernetes;
+
+import dev.redismaintenance.api.ConditionStatus;
+import dev.redismaintenance.api.ProtectedCluster;
+import dev.redismaintenance.api.ProtectedClusterStatus;
+import dev.redismaintenance.cluster.pod.PlacementMode;
+import dev.redismaintenance.cluster.view.RepairRecord;
+import dev.redismaintenance.snapshot.RepairRecordText;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The parts of a stored ProtectedCluster resource that the operator reads.
+ *
+ * @param version the resourceVersion, which a write sends as its precondition
+ * @param status empty from the creation of the resource until its first status is written
+ */
+public record StoredProtectedCluster(
+        String name, String version, Optional<ProtectedClusterStatus> status, RepairRecord repair) {
+    private static final Logger LOG = LoggerFactory.getLogger(StoredProtectedCluster.class);
+
+    public StoredProtectedCluster(String name, String version, Optional<ProtectedClusterStatus> status) {
+        this(name, version, status, RepairRecord.NONE);
+    }
+
+    public static StoredProtectedCluster of(ProtectedCluster resource) {
+        return new StoredProtectedCluster(
+                resource.getMetadata().getName(),
+                resource.getMetadata().getResourceVersion(),
+                Optional.ofNullable(resource.getStatus()),
+                repairOf(resource.getMetadata()));
+    }
+
+    /**
+     * Reads the progress of the placement repair from its annotation. A damaged annotation is ignored. The repair then
+     * plans anew, and the new plan also gives each shard a replica.
+     */
+    private static RepairRecord repairOf(ObjectMeta metadata) {
+        try {
+            return Optional.ofNullable(metadata.getAnnotations())
+                    .map(all -> all.get(RepairRecordText.ANNOTATION))
+                    .map(RepairRecordText::read)
+                    .orElse(RepairRecord.NONE);
+        } catch (IllegalArgumentException e) {
+            LOG.warn(
+                    "the annotation {} of the ProtectedCluster {}/{} is ignored: {}",
+                    RepairRecordText.ANNOTATION,
+                    metadata.getNamespace(),
+                    metadata.getName(),
+                    e.getMessage());
+            return RepairRecord.NONE;
+        }
+    }
+
+    /**
+     * Returns whether the reconciliation of the cluster has to work on the placement repair. That is the case if
+     * progress is stored, or if the status lists steps and the annotation allows a repair. So the operator takes no
+     * step before the status has shown the planned steps.
+     */
+    public boolean needsPass() {
+        return !repair.equals(RepairRecord.NONE)
+                || status.map(ProtectedClusterStatus::repair)
+                        .filter(shown ->
+                                !shown.steps().isEmpty() && !shown.placement().equals(PlacementMode.KEEP.text()))
+                        .isPresent();
+    }
+
+    /**
+     * Returns why the worker could not be drained. The status lists only some workers, and those that cannot be drained
+     * come first. So an omitted worker can be undrainable only if all listed workers are undrainable. In that case the
+     * omitted worker gets the message of the first listed worker.
+     */
+    public Optional<String> whyNotDrainable(String worker) {
+        List<ProtectedClusterStatus.Worker> listed =
+                status.map(ProtectedClusterStatus::workers).orElse(List.of());
+        boolean mayBeOmitted =
+                status.map(ProtectedClusterStatus::omittedWorkers).isPresent()
+                        && listed.stream().allMatch(one -> one.drainable() == ConditionStatus.False);
+        return listed.stream()
+                .filter(one -> one.name().equals(worker))
+                .findFirst()
+                .or(() -> listed.stream().filter(any -> mayBeOmitted).findFirst())
+                .filter(one -> one.drainable() == ConditionStatus.False)
+                .map(one -> one.name().equals(worker)
+                        ? one.message()
+                        : "the drains of many workers would be held. See kubectl describe protectedclusters");
+    }
+
+    public List<ProtectedClusterStatus.Workload> workloads() {
+        return status.map(ProtectedClusterStatus::workloads).orElse(List.of());
+    }
+}

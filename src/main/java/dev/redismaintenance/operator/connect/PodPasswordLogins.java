@@ -1,0 +1,247 @@
+package dev.redismaintenance.operator.connect;
+
+import dev.redismaintenance.cluster.node.NodeReport;
+import dev.redismaintenance.cluster.node.Setting;
+import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.gate.Question;
+import dev.redismaintenance.kubernetes.Kubernetes;
+import dev.redismaintenance.kubernetes.KubernetesException;
+import dev.redismaintenance.server.ConnectionSettings;
+import dev.redismaintenance.server.Endpoint;
+import dev.redismaintenance.server.LoginAddressCheck;
+import dev.redismaintenance.server.ServerException;
+import dev.redismaintenance.server.ServerException.Kind;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
+
+/**
+ * Logs in to each server with the password that its container takes from a Secret, unless the connection settings have
+ * a password. An instance is used for one observation only.
+ *
+ * <ul>
+ * <li>A pod is sent only the passwords that its own spec or the template of its StatefulSet refers to. The pod
+ *     therefore learns no password that the kubelet would not give to the pod or its replacement.</li>
+ * <li>Each server is first queried without a password. No Secret is read for a server that needs no password, and a
+ *     program that is no Redis server never receives a password.</li>
+ * <li>Once a server has accepted a login, that login is tried first, because servers count and log refused commands and
+ *     logins. The login is still used after its Secret has changed or was deleted.</li>
+ * </ul>
+ */
+public final class PodPasswordLogins {
+    private final Kubernetes kubernetes;
+    private final String namespace;
+    private final AcceptedCredentials<Login> accepted;
+    private final AcceptedCredentials<ConnectionSettings.Tls> acceptedTls;
+    private final LongSupplier nanoTime;
+    private final long began;
+    private final SecretValues secrets;
+
+    PodPasswordLogins(
+            Kubernetes kubernetes,
+            String namespace,
+            AcceptedCredentials<Login> accepted,
+            AcceptedCredentials<ConnectionSettings.Tls> acceptedTls,
+            LongSupplier nanoTime) {
+        this.acceptedTls = acceptedTls;
+        this.kubernetes = kubernetes;
+        this.namespace = namespace;
+        this.accepted = accepted;
+        this.nanoTime = nanoTime;
+        this.began = nanoTime.getAsLong();
+        this.secrets = new SecretValues(kubernetes, namespace);
+    }
+
+    public LoginStrategy with(ConnectionChoice choice) {
+        return new PodCertificateLogins(new OwnLogins(choice), choice, secrets, acceptedTls, this::recipient);
+    }
+
+    private LoginAddressCheck recipient(PodFacts pod) {
+        return new PodAddressCheck(kubernetes, namespace, pod, nanoTime, began);
+    }
+
+    /**
+     * Throws if the API server has failed to deliver a Secret. A server may then have refused the operator only for
+     * that reason, so no decision may rest on the servers' answers.
+     */
+    public void requireSecretsRead() throws KubernetesException {
+        secrets.requireRead();
+    }
+
+    /**
+     * Returns whether the login has failed with the passwords that were found in the pod's spec. The message of such an
+     * exception already contains the whole diagnosis.
+     */
+    public static boolean explains(ServerException e) {
+        return e.getCause() instanceof OwnPasswordFailed;
+    }
+
+    private static final class OwnPasswordFailed extends Exception {
+        private static final long serialVersionUID = 1L;
+    }
+
+    private record PodEndpoint(String pod, Endpoint server) {}
+
+    private final class OwnLogins implements LoginStrategy {
+        private final ConnectionChoice choice;
+        private final Map<PodEndpoint, Endpoint> used = new ConcurrentHashMap<>();
+
+        OwnLogins(ConnectionChoice choice) {
+            this.choice = choice;
+        }
+
+        @Override
+        public NodeReport ask(PodFacts pod, Endpoint server, Question question) throws ServerException {
+            if (!choice.leadsTo(pod, server)) {
+                return question.ask(server);
+            }
+            Attempts attempts = new Attempts(pod, server, question, used);
+            return server.settings().password().isPresent() ? attempts.withConfigured() : attempts.withFound();
+        }
+
+        @Override
+        public Endpoint used(PodFacts pod, Endpoint server) {
+            return used.getOrDefault(new PodEndpoint(pod.name(), server), server);
+        }
+    }
+
+    /** The attempts to log in to one server for one query. */
+    private final class Attempts {
+        private final PodFacts pod;
+        private final Endpoint server;
+        private final LoginStrategy.Question question;
+        private final Map<PodEndpoint, Endpoint> used;
+        private final List<Login> refused = new ArrayList<>();
+
+        Attempts(PodFacts pod, Endpoint server, LoginStrategy.Question question, Map<PodEndpoint, Endpoint> used) {
+            this.pod = pod;
+            this.server = server;
+            this.question = question;
+            this.used = used;
+        }
+
+        /**
+         * Queries the server with the configured password. The only other password that is tried is an earlier value of
+         * the same Secret key, which this server has accepted before.
+         */
+        NodeReport withConfigured() throws ServerException {
+            ConnectionSettings settings = server.settings();
+            Login present = new Login(
+                    settings.user(),
+                    settings.password().orElseThrow(),
+                    settings.source().orElse(""),
+                    Optional.empty());
+            Optional<Login> earlier =
+                    accepted.of(pod).filter(last -> last.source().equals(present.source()) && !last.isSameAs(present));
+            Optional<NodeReport> report =
+                    earlier.isPresent() && !accepted.isRetryDue(pod) ? logIn(earlier.get(), true) : Optional.empty();
+            if (report.isPresent()) {
+                return report.get();
+            }
+            try {
+                NodeReport answer = question.ask(server);
+                accepted.remember(pod, present);
+                return answer;
+            } catch (ServerException e) {
+                if (e.kind() != Kind.AuthenticationFailed || earlier.isEmpty()) {
+                    throw e;
+                }
+                return logIn(earlier.get(), true).orElseThrow(() -> e);
+            }
+        }
+
+        NodeReport withFound() throws ServerException {
+            PodLoginCandidates logins = new PodLoginCandidates(secrets, pod);
+            Optional<Login> last = accepted.of(pod).filter(login -> login.key().isPresent());
+            Optional<NodeReport> report = last.isPresent() ? withAccepted(last.get(), logins) : Optional.empty();
+            if (report.isPresent()) {
+                return report.get();
+            }
+            NodeReport anonymous;
+            try {
+                anonymous = question.ask(server);
+            } catch (ServerException e) {
+                if (e.kind() != Kind.AuthenticationFailed
+                        && !(e.kind() == Kind.NotPermitted && presentsClientCertificate())) {
+                    throw e;
+                }
+                return withEach(logins)
+                        .orElseThrow(() -> logins.diagnosis(server, refused)
+                                .filter(text -> e.kind() == Kind.AuthenticationFailed)
+                                .map(text ->
+                                        new ServerException(Kind.AuthenticationFailed, text, new OwnPasswordFailed()))
+                                .orElse(e));
+            }
+            return presentsClientCertificate() && logsInByCertificate(anonymous)
+                    ? withEach(logins).orElse(anonymous)
+                    : anonymous;
+        }
+
+        private Optional<NodeReport> withEach(PodLoginCandidates logins) throws ServerException {
+            Optional<NodeReport> report = logins.tryEach(pod.reach().passwords(), login -> logIn(login, false));
+            return report.isPresent() ? report : logins.tryEach(secrets.ofTemplate(pod), login -> logIn(login, false));
+        }
+
+        private boolean presentsClientCertificate() {
+            return server.settings()
+                    .tls()
+                    .flatMap(ConnectionSettings.Tls::certPem)
+                    .isPresent();
+        }
+
+        /**
+         * Returns whether the server logs clients in as the user that their certificate names. The server then demands
+         * no password. The operator still tries the passwords, because it presents the server's own certificate, whose
+         * user is meant for replication at most.
+         */
+        private static boolean logsInByCertificate(NodeReport report) {
+            return report.setting(Setting.TLS_CERTIFICATE_USER)
+                    .filter(field -> !field.equals("off"))
+                    .isPresent();
+        }
+
+        private Optional<NodeReport> withAccepted(Login last, PodLoginCandidates logins) throws ServerException {
+            Optional<Login> present = logins.read(last.key().orElseThrow()).stream()
+                    .filter(login -> login.user().equals(last.user()))
+                    .findFirst();
+            boolean outdated = present.filter(last::isSameAs).isEmpty();
+            Optional<NodeReport> report = outdated && present.isPresent() && accepted.isRetryDue(pod)
+                    ? logIn(present.get(), false)
+                    : Optional.empty();
+            return report.isPresent() ? report : logIn(last, outdated);
+        }
+
+        private Optional<NodeReport> logIn(Login login, boolean outdated) throws ServerException {
+            if (refused.stream().anyMatch(login::isSameAs)) {
+                return Optional.empty();
+            }
+            ConnectionSettings settings = new ConnectionSettings(
+                    login.user(),
+                    Optional.of(login.password()),
+                    server.settings().tls(),
+                    Optional.of((outdated ? "an earlier value of " : "") + login.source()),
+                    Optional.of(recipient(pod)));
+            Endpoint endpoint = new Endpoint(server.host(), server.port(), settings);
+            PodEndpoint place = new PodEndpoint(pod.name(), server);
+            // The login is recorded before the query. It stays in use if the server fails for a reason other than
+            // authentication, for example while the server loads its data.
+            used.put(place, endpoint);
+            try {
+                NodeReport report = question.ask(endpoint);
+                accepted.remember(pod, login);
+                return Optional.of(report);
+            } catch (ServerException e) {
+                if (e.kind() != Kind.AuthenticationFailed) {
+                    throw e;
+                }
+                used.remove(place);
+                refused.add(login);
+                accepted.forget(pod, login::isSameAs);
+                return Optional.empty();
+            }
+        }
+    }
+}

@@ -1,0 +1,146 @@
+package dev.redismaintenance.operator.drains;
+
+import dev.redismaintenance.api.NodeMaintenance;
+import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.view.Position;
+import dev.redismaintenance.kubernetes.Kubernetes;
+import dev.redismaintenance.kubernetes.KubernetesException;
+import dev.redismaintenance.kubernetes.UncachedOptIns;
+import dev.redismaintenance.kubernetes.WatchedPodsAndWorkers;
+import dev.redismaintenance.operator.resource.MaintenanceRequest;
+import dev.redismaintenance.plan.MaintenanceStage;
+import dev.redismaintenance.snapshot.Snapshot;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads the pods and maintenances from which {@link FailClosedMode} selects the workloads that fail closed. The caches are
+ * enough to add a workload. A workload is removed only after a read from the API server, because another operator pod
+ * may have added it for a request that the caches of this process still lack.
+ */
+public record FailClosedWorkloadFinder(
+        FailClosedMode mode, WatchedPodsAndWorkers cache, Kubernetes kubernetes, UncachedOptIns fresh)
+        implements FailClosedWorkloads {
+    private static final Logger LOG = LoggerFactory.getLogger(FailClosedWorkloadFinder.class);
+
+    @Override
+    public Set<Workload> urgent() {
+        return withHeldPods().stream()
+                .map(name -> new FailClosedMode.Namespace(name, optedIn(name), Set.of(), Set.of()))
+                .flatMap(namespace -> mode.select(namespace, Set.of()).stream())
+                .collect(Collectors.toSet());
+    }
+
+    @Override
+    public Set<Workload> next(Set<Workload> present) {
+        Map<String, Set<Workload>> before =
+                present.stream().collect(Collectors.groupingBy(Workload::namespace, Collectors.toSet()));
+        Map<String, Set<String>> sets = mode == FailClosedMode.Protected ? cache.optedInStatefulSets() : Map.of();
+        Set<String> namespaces = new HashSet<>(before.keySet());
+        namespaces.addAll(sets.keySet());
+        namespaces.addAll(mode == FailClosedMode.Protected ? cache.optedInPods().keySet() : withHeldPods());
+        return namespaces.stream()
+                .filter(fresh::serves)
+                .flatMap(name ->
+                        next(name, sets.getOrDefault(name, Set.of()), before.getOrDefault(name, Set.of())).stream())
+                .collect(Collectors.toSet());
+    }
+
+    /** Returns the namespaces with a pod that was asked to stop, or is in maintenance. */
+    private Set<String> withHeldPods() {
+        Set<String> namespaces = new HashSet<>(cache.podsAskedToStop().keySet());
+        namespaces.addAll(cache.markedPods().keySet());
+        return namespaces;
+    }
+
+    private Set<Workload> next(String namespace, Set<String> sets, Set<Workload> present) {
+        if (!cache.knows(namespace)) {
+            return present;
+        }
+        try {
+            Set<String> maintained = mode == FailClosedMode.Held ? cachedMaintained(namespace, present) : Set.of();
+            Set<Workload> next = new HashSet<>(mode.select(
+                    new FailClosedMode.Namespace(namespace, optedIn(namespace), sets, maintained), present));
+            if (!next.containsAll(present)) {
+                mode.select(read(namespace, present), present).stream()
+                        .filter(present::contains)
+                        .forEach(next::add);
+            }
+            return next;
+        } catch (KubernetesException e) {
+            LOG.warn("the pods that fail closed in namespace {} stay the same for now: {}", namespace, e.getMessage());
+            return present;
+        }
+    }
+
+    /**
+     * Reads the namespace from the API server, the pods before the maintenances. A recorded request disappears with its
+     * pod while the maintenance goes on, so the other order could miss both.
+     */
+    private FailClosedMode.Namespace read(String namespace, Set<Workload> present) throws KubernetesException {
+        Set<String> sets = fresh.statefulSets(namespace);
+        List<PodFacts> pods = fresh.pods(namespace, sets);
+        List<MaintenanceRequest> running = running(fresh.maintenances(namespace), present);
+        List<Snapshot> snapshots = new ArrayList<>();
+        for (String name : snapshotNames(running)) {
+            kubernetes.snapshot(namespace, name).ifPresent(snapshots::add);
+        }
+        return new FailClosedMode.Namespace(namespace, pods, sets, maintained(running, snapshots));
+    }
+
+    private Set<String> cachedMaintained(String namespace, Set<Workload> present) throws KubernetesException {
+        List<MaintenanceRequest> running = running(kubernetes.maintenances(namespace), present);
+        Set<String> names = snapshotNames(running);
+        List<Snapshot> snapshots = names.isEmpty()
+                ? List.of()
+                : kubernetes.snapshots(namespace).stream()
+                        .filter(snapshot -> names.contains(snapshot.name()))
+                        .toList();
+        return maintained(running, snapshots);
+    }
+
+    private List<PodFacts> optedIn(String namespace) {
+        return cache.pods(namespace).stream()
+                .flatMap(pod -> cache.find(namespace, pod.name()).stream())
+                .toList();
+    }
+
+    /**
+     * Returns the maintenances of pods that have begun and not ended. A maintenance that has not begun is included only
+     * if its workload already fails closed. The workload then stays protected when the pod disappears together with its
+     * recorded request.
+     */
+    private static List<MaintenanceRequest> running(List<NodeMaintenance> maintenances, Set<Workload> present) {
+        return MaintenanceRequest.of(maintenances).stream()
+                .filter(m -> m.pod() != null && m.stage() != MaintenanceStage.ENDED)
+                .filter(m ->
+                        m.hasBegun() || (m.holds() && present.stream().anyMatch(workload -> workload.has(m.pod()))))
+                .toList();
+    }
+
+    private static Set<String> snapshotNames(List<MaintenanceRequest> maintenances) {
+        return maintenances.stream()
+                .flatMap(maintenance -> maintenance.snapshot().stream())
+                .collect(Collectors.toSet());
+    }
+
+    /**
+     * Returns the pods in maintenance and all other pods of their clusters, which the snapshots name. A pod of another
+     * StatefulSet may have the last copy of a shard once the held pod has stopped.
+     */
+    private static Set<String> maintained(List<MaintenanceRequest> maintenances, List<Snapshot> snapshots) {
+        Stream<String> members = snapshots.stream()
+                .flatMap(snapshot -> snapshot.placement().stream())
+                .flatMap(placement -> placement.positions().values().stream())
+                .map(Position::podName);
+        return Stream.concat(maintenances.stream().map(maintenance -> maintenance.pod()), members)
+                .collect(Collectors.toSet());
+    }
+}

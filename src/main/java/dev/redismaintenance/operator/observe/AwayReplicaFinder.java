@@ -1,0 +1,291 @@
+package dev.redismaintenance.operator.observe;
+
+import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.pod.Reach;
+import dev.redismaintenance.cluster.text.ShellText;
+import dev.redismaintenance.cluster.view.ClusterView;
+import dev.redismaintenance.cluster.view.Member;
+import dev.redismaintenance.cluster.view.Placement;
+import dev.redismaintenance.gate.AwayReplica;
+import dev.redismaintenance.gate.Peer;
+import dev.redismaintenance.kubernetes.Kubernetes;
+import dev.redismaintenance.kubernetes.KubernetesException;
+import dev.redismaintenance.operator.resource.MaintenanceRequest;
+import dev.redismaintenance.plan.MaintenanceScope;
+import dev.redismaintenance.plan.Situation;
+import dev.redismaintenance.plan.replica.ShardCopies;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Finds the replicas of a maintenance's primary that cannot take over because of another maintenance or a drain. A
+ * replica is left out if it has been down on its worker since before its own maintenance began, because the end of that
+ * maintenance would not bring the replica back.
+ *
+ * @param snapshots the placements in the snapshots of the other pods that are in maintenance
+ */
+record AwayReplicaFinder(
+        Kubernetes kubernetes, MaintenanceRequest self, Map<String, PodFacts> pods, List<Placement> snapshots) {
+
+    Situation addTo(Situation s) throws KubernetesException {
+        Optional<Member> primary = s.target().filter(node -> node.voter() && self.wants());
+        List<AwayReplica> away = new ArrayList<>();
+        for (Member replica : primary.map(p -> ShardCopies.of(s.view(), p)).orElse(List.of())) {
+            if (isStillDown(replica) || isOfAnotherShard(s, replica)) {
+                continue;
+            }
+            if (stopsWithPrimary(s, replica)) {
+                // The pod that replaces this replica may start on another worker.
+                besidePrimary(s, replica).or(() -> restarting(s, replica)).ifPresent(away::add);
+            } else {
+                Optional<AwayReplica> found = inMaintenance(s, replica);
+                (found.isPresent() ? found : unscheduled(s, replica))
+                        .or(() -> restarting(s, replica))
+                        .ifPresent(away::add);
+            }
+        }
+        primary.stream().flatMap(p -> rejoining(s, p)).forEach(away::add);
+        primary.stream().flatMap(p -> borrowed(s, p)).forEach(away::add);
+        return s.with(s.others().withAway(away));
+    }
+
+    /**
+     * Returns the nodes of the primary's shard that have lost their files. Such a node is no replica until its
+     * maintenance has attached it again, so only its snapshot tells to which shard the node belongs.
+     */
+    private Stream<AwayReplica> rejoining(Situation s, Member primary) {
+        return snapshots.stream()
+                .filter(p -> !p.wasDown()
+                        && p.positions().containsKey(primary.id())
+                        && p.shardSlots(p.node()).equals(primary.slots()))
+                .filter(p -> s.view()
+                        .member(p.node())
+                        .filter(m -> ShardCopies.hasNoShard(s.view(), m))
+                        .isPresent())
+                .filter(p -> ShardCopies.of(s.view(), primary).stream().noneMatch(m -> m.id().equals(p.node())))
+                .flatMap(p -> s.peers().stream()
+                        .filter(peer -> peer.podName().equals(p.podName()) && !peer.is(Peer.Is.SIBLING))
+                        .filter(peer -> peer.released() || !peer.settled())
+                        .map(peer -> new AwayReplica(
+                                p.node(),
+                                p.podName(),
+                                "is detached from its shard until NodeMaintenance " + peer.name() + " has restored it",
+                                "Let that maintenance end first",
+                                false)));
+    }
+
+    /**
+     * Returns the replicas of the primary that another maintenance has borrowed as spares. They are back soon, because
+     * that maintenance is ending. Only the snapshot of that maintenance tells to which shard they belong.
+     */
+    private Stream<AwayReplica> borrowed(Situation s, Member primary) {
+        return s.peers().stream()
+                .filter(peer -> peer.begun() && !peer.wants() && !peer.settled())
+                .flatMap(peer -> snapshots.stream()
+                        .filter(p -> p.podName().equals(peer.podName()))
+                        .flatMap(p -> s.lent().stream()
+                                .sorted()
+                                .filter(id -> p.shardSlots(id).equals(primary.slots())))
+                        .flatMap(id -> s.view().member(id).stream())
+                        .filter(node ->
+                                node.available() && !node.id().equals(primary.id()) && !node.replicaOf(primary.id()))
+                        .map(node -> new AwayReplica(
+                                node.id(),
+                                node.name(),
+                                "returns from another shard",
+                                "Wait until NodeMaintenance " + peer.name() + " has ended",
+                                true)));
+    }
+
+    /**
+     * Returns whether the replica was down before its maintenance began and is still down on a worker. A pod that is
+     * not scheduled does not count. It may start after all, because its old worker or its old template may have caused
+     * the failure.
+     */
+    private boolean isStillDown(Member replica) {
+        return !replica.reachable()
+                && snapshotOf(replica)
+                        .filter(Placement::wasDown)
+                        .map(p -> pods.get(p.podName()))
+                        .flatMap(PodFacts::kubernetesNode)
+                        .isPresent();
+    }
+
+    /**
+     * Returns whether the node's snapshot places the node in another shard than the primary's shard. The snapshot still
+     * has the shard of a node that does not answer, when the other servers no longer know that shard.
+     */
+    private boolean isOfAnotherShard(Situation s, Member node) {
+        Member primary = s.target().orElseThrow();
+        return !node.replicaOf(primary.id())
+                && snapshotOf(node)
+                        .map(p -> p.shardSlots(p.node()))
+                        .filter(shard -> !shard.isEmpty() && !shard.intersects(primary.slots()))
+                        .isPresent();
+    }
+
+    private Optional<Placement> snapshotOf(Member node) {
+        return snapshots.stream().filter(p -> p.node().equals(node.id())).findFirst();
+    }
+
+    /**
+     * Returns whether the replica goes out of service together with the primary. If the primary waited for such a
+     * replica to return, the primary would wait for the end of its own maintenance.
+     */
+    private boolean stopsWithPrimary(Situation s, Member replica) {
+        return (self.scope() != MaintenanceScope.MOVE && s.machineOfTarget().contains(replica.id()))
+                || peersOf(s, replica).anyMatch(peer -> peer.is(Peer.Is.SIBLING) && !peer.is(Peer.Is.AWAY));
+    }
+
+    /**
+     * Returns the replica if it is needed for the handover but runs on the primary's worker. A person has to move this
+     * replica to another worker, because the maintenance of a single pod moves no other pod.
+     */
+    private Optional<AwayReplica> besidePrimary(Situation s, Member replica) throws KubernetesException {
+        Member primary = s.target().orElseThrow();
+        boolean needed = self.scope() == MaintenanceScope.MACHINE
+                && replica.available()
+                && replica.onMachineOf(primary)
+                && !ShardCopies.worksElsewhere(s.view(), primary);
+        if (!needed || !EvictionCandidates.canRunElsewhere(kubernetes, self.namespace(), replica.name())) {
+            return Optional.empty();
+        }
+        String worker = replica.machine().orElseThrow();
+        return Optional.of(new AwayReplica(
+                replica.id(),
+                replica.name(),
+                "shares worker " + worker + " with it",
+                "Move that pod to another worker, or use a NodeMaintenance with nodeName: " + worker
+                        + ", which does that first",
+                false));
+    }
+
+    private static Stream<Peer> peersOf(Situation s, Member replica) {
+        return s.peers().stream().filter(peer -> peer.node().equals(Optional.of(replica.id())));
+    }
+
+    /**
+     * Returns the name of the replica's pod. A pod that is not scheduled has no address that the servers could report,
+     * so its name is taken from its maintenance.
+     */
+    private static Optional<String> podName(Situation s, Member replica) {
+        return replica.pod()
+                .map(PodFacts::name)
+                .or(() -> peersOf(s, replica).map(Peer::podName).findFirst());
+    }
+
+    private Optional<AwayReplica> inMaintenance(Situation s, Member replica) {
+        return podName(s, replica)
+                .flatMap(pod -> s.peers().stream()
+                        .filter(peer -> (peer.wants() || (peer.begun() && peer.settled()))
+                                && !peer.is(Peer.Is.SIBLING)
+                                && keepsAway(peer, replica, pod))
+                        .min(Comparator.comparing(peer -> !peer.podName().equals(pod)))
+                        .map(peer -> new AwayReplica(
+                                replica.id(),
+                                pod,
+                                "is out of service for NodeMaintenance " + peer.name(),
+                                peer.machine()
+                                        .filter(worker -> peer.wants() && !peer.is(Peer.Is.ALONE))
+                                        .map(worker -> "End the maintenance or drain of worker " + worker + " first")
+                                        .orElse("Let that maintenance end first"),
+                                false)));
+    }
+
+    private boolean keepsAway(Peer peer, Member replica, String name) {
+        Optional<PodFacts> pod = Optional.ofNullable(pods.get(name));
+        Optional<String> worker = pod.flatMap(PodFacts::kubernetesNode);
+        boolean own = peer.podName().equals(name) && !peer.is(Peer.Is.AWAY) && !peer.is(Peer.Is.HOMEWARD);
+        boolean closed =
+                own && replica.reachable() && pod.filter(PodFacts::closed).isPresent();
+        boolean onReleasedWorker = worker.isEmpty() ? own : worker.equals(peer.machine());
+        return closed || (peer.released() && !peer.is(Peer.Is.ALONE) && onReleasedWorker);
+    }
+
+    /**
+     * Returns the replica if its pod is restarting. This applies only to manual maintenances, because an automatic
+     * maintenance already waits a limited time for every absent replica ({@link AbsentServerObserver}).
+     */
+    private Optional<AwayReplica> restarting(Situation s, Member replica) {
+        Stream<PodFacts> maintained = peersOf(s, replica)
+                .filter(Peer::begun)
+                .flatMap(peer -> Optional.ofNullable(pods.get(peer.podName())).stream());
+        // Without a maintenance, only a new pod counts as restarting. A server that has crashed in its old pod may
+        // never return.
+        Stream<PodFacts> deleted =
+                successors(s, replica).filter(pod -> replica.pod().isEmpty() && !pod.terminating());
+        return Stream.concat(maintained, deleted)
+                .filter(pod -> !self.automatic())
+                .filter(pod -> pod.terminating()
+                        || (!pod.running() && pod.reach().standstill().isEmpty()))
+                .findFirst()
+                .map(pod -> new AwayReplica(replica.id(), pod.name(), "is restarting", "Wait until it is back", true));
+    }
+
+    /** Returns the pods that may have replaced the pod of a replica that does not answer. */
+    private Stream<PodFacts> successors(Situation s, Member replica) {
+        Set<Reach.Controller> controllers = s.view().all().stream()
+                .flatMap(m -> m.pod().flatMap(pod -> pod.reach().controller()).stream())
+                .collect(Collectors.toSet());
+        Predicate<PodFacts> unknown =
+                pod -> pod.reach().controller().filter(controllers::contains).isPresent()
+                        && s.peers().stream().noneMatch(peer -> peer.podName().equals(pod.name()));
+        Optional<String> name = podName(s, replica);
+        return pods.values().stream()
+                .filter(pod -> !replica.reachable())
+                .filter(pod -> name.map(pod.name()::equals).orElseGet(() -> unknown.test(pod)));
+    }
+
+    /**
+     * Returns the replica if its pod is pending until a cordoned worker is back. A drain can leave a pod pending
+     * without any maintenance, for example if the operator was down during the drain.
+     */
+    private Optional<AwayReplica> unscheduled(Situation s, Member replica) throws KubernetesException {
+        Optional<PodFacts> pending = successors(s, replica)
+                .filter(pod -> pod.kubernetesNode().isEmpty())
+                .findFirst();
+        if (pending.isEmpty()) {
+            return Optional.empty();
+        }
+        return awaitedWorkers(pending.get()).stream()
+                .filter(worker -> !awaitsReplicaToo(s.view(), worker))
+                .findFirst()
+                .map(worker -> new AwayReplica(
+                        replica.id(),
+                        pending.get().name(),
+                        "is pending until worker " + worker + " is back",
+                        "When that worker is ready: kubectl uncordon " + ShellText.quote(worker),
+                        false));
+    }
+
+    /**
+     * Returns whether that worker also has a primary without a working replica on another worker. The drain of that
+     * worker may then be held too, and the two drains would wait for each other. That worker may also be the worker of
+     * this maintenance.
+     */
+    private static boolean awaitsReplicaToo(ClusterView view, String worker) {
+        return view.voters()
+                .anyMatch(primary ->
+                        primary.machine().equals(Optional.of(worker)) && !ShardCopies.worksElsewhere(view, primary));
+    }
+
+    /**
+     * Returns the workers that the pending pod waits for. The list is empty if the operator has no permission to read
+     * Nodes, so the replica then looks like a broken replica.
+     */
+    private List<String> awaitedWorkers(PodFacts pod) throws KubernetesException {
+        try {
+            return kubernetes.awaitedWorkers(self.namespace(), pod.name());
+        } catch (KubernetesException e) {
+            e.unlessForbidden();
+            return List.of();
+        }
+    }
+}

@@ -1,0 +1,285 @@
+package dev.redismaintenance.operator.observe;
+
+import dev.redismaintenance.cluster.NodeId;
+import dev.redismaintenance.cluster.pod.Mark;
+import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.view.Placement;
+import dev.redismaintenance.cluster.view.SnapshotRequestList;
+import dev.redismaintenance.operator.resource.Children;
+import dev.redismaintenance.operator.resource.MaintenanceRequest;
+import dev.redismaintenance.operator.resource.ProgressRecord.Fact;
+import dev.redismaintenance.operator.resource.ProgressRecord.Text;
+import dev.redismaintenance.plan.MaintenanceScope;
+import dev.redismaintenance.plan.MaintenanceStage;
+import dev.redismaintenance.plan.PodWorkerPresence;
+import dev.redismaintenance.plan.SnapshotUse;
+import dev.redismaintenance.snapshot.NodeLocator;
+import dev.redismaintenance.snapshot.Snapshot;
+import dev.redismaintenance.snapshot.SnapshotMap;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Finds the live snapshot of each pod in a namespace, and the requests that use this snapshot. This is a pure function.
+ *
+ * <ol>
+ * <li>A snapshot is live while one of its requests exists, or while the label of a pod names the snapshot.</li>
+ * <li>While a request keeps a pod out of service, a further request for that pod is admitted at once. To be admitted
+ *     means to share the snapshot.</li>
+ * <li>A pod that has left its worker or is restored is an ordinary node. A further request for that pod has to pass the
+ *     safety checks for the start of a maintenance, and sees no snapshot until then. The first step of that request
+ *     renews the snapshot.</li>
+ * </ol>
+ */
+public final class LiveSnapshotIndex {
+
+    private static final Comparator<Snapshot> OLDEST_FIRST = Comparator.comparing(
+                    (Snapshot s) -> s.placement().map(Placement::takenAt).orElse(""))
+            .thenComparing(s -> s.placement().map(Placement::currentEpoch).orElse(0L))
+            .thenComparing(Snapshot::name);
+
+    private final List<MaintenanceRequest> all;
+    private final List<Snapshot> snapshots;
+    private final Map<String, PodFacts> pods;
+    private final Map<String, MaintenanceRequest> byUid = new HashMap<>();
+    private final Map<String, Optional<LiveSnapshot>> byPod = new HashMap<>();
+
+    public LiveSnapshotIndex(List<MaintenanceRequest> all, List<Snapshot> snapshots, Map<String, PodFacts> pods) {
+        this.all = all;
+        this.snapshots = snapshots.stream().sorted(OLDEST_FIRST).toList();
+        this.pods = pods;
+        all.stream().filter(m -> !m.isOfWorker()).forEach(m -> byUid.put(m.uid(), m));
+    }
+
+    Optional<LiveSnapshot> ofPod(String pod) {
+        return byPod.computeIfAbsent(pod, this::find);
+    }
+
+    /** Returns the snapshots of all pods that are in maintenance. */
+    Stream<Snapshot> live() {
+        return snapshots.stream()
+                .filter(s -> s.placement()
+                        .flatMap(p -> ofPod(p.podName()))
+                        .filter(live -> live.snapshot().name().equals(s.name()))
+                        .isPresent());
+    }
+
+    /** Returns the snapshot with which the request works. */
+    Optional<LiveSnapshot> of(MaintenanceRequest m) {
+        return ofPod(m.pod())
+                .filter(live -> live.keptOut() || live.record().of(m.uid()).isPresent());
+    }
+
+    /** Returns whether the pod has a live snapshot that this request does not share yet. */
+    boolean awaitsAdmission(MaintenanceRequest m) {
+        return ofPod(m.pod()).isPresent() && of(m).isEmpty();
+    }
+
+    SnapshotUse admission(MaintenanceRequest m) {
+        Optional<SnapshotRequestList> record = of(m).map(LiveSnapshot::record);
+        Optional<SnapshotRequestList.Entry> own = record.flatMap(found -> found.of(m.uid()));
+        boolean visits = own.filter(SnapshotRequestList.Entry::visits).isPresent();
+        // Users set skipShardsRestore to get out of a stalled restore, so it also ends the restores of the other
+        // requests for this pod.
+        boolean endsAll = m.spec().isSkipShardsRestore() && !visits;
+        boolean shared = record.stream()
+                .flatMap(found -> found.without(m.uid()).requests().stream())
+                .map(entry -> byUid.get(entry.uid()))
+                .anyMatch(other -> other.wants() || !(endsAll || other.dryRun()));
+        Optional<String> worker = own.map(SnapshotRequestList.Entry::worker)
+                .orElseGet(() -> of(m).flatMap(live -> workerOf(m, live.snapshot())));
+        return new SnapshotUse(
+                worker,
+                own.isPresent(),
+                visits,
+                own.filter(SnapshotRequestList.Entry::superseded).isPresent(),
+                shared);
+    }
+
+    PodWorkerPresence presence(MaintenanceRequest m) {
+        return of(m).map(live -> presence(m, live.snapshot(), live.record())).orElseGet(() -> presence(m, false));
+    }
+
+    private PodWorkerPresence presence(MaintenanceRequest m, Snapshot snapshot, SnapshotRequestList record) {
+        boolean superseded =
+                record.of(m.uid()).filter(SnapshotRequestList.Entry::superseded).isPresent();
+        return presence(m, !snapshot.transfers().isEmpty() && !superseded);
+    }
+
+    /**
+     * Returns where the pod is, as far as its maintenance is concerned. A pod whose slots were migrated stays in
+     * maintenance even on another worker. If it got its slots back there, the slots would have to move twice more when
+     * the pod moves back to its original worker.
+     */
+    private PodWorkerPresence presence(MaintenanceRequest m, boolean slotsMoved) {
+        if (m.owner().isEmpty() || m.scope() != MaintenanceScope.PART || slotsMoved) {
+            return PodWorkerPresence.HERE;
+        }
+        Optional<String> worker = pod(m).flatMap(PodFacts::kubernetesNode);
+        boolean elsewhere = worker.isPresent() && !worker.equals(m.worker());
+        if (elsewhere
+                && m.wants()
+                && m.root().state().goingHome().contains(pod(m).orElseThrow().uid())) {
+            return PodWorkerPresence.GOING_HOME;
+        }
+        // A pod that has left once still counts as away while it is unscheduled after another eviction, or after the
+        // worker's maintenance has begun to end. The pod need not go into maintenance again in these cases.
+        boolean stillAway = m.is(Fact.LEFT) && (worker.isEmpty() || (!m.root().wants() && m.wants()));
+        return elsewhere || stillAway ? PodWorkerPresence.AWAY : PodWorkerPresence.HERE;
+    }
+
+    /**
+     * Returns whether the pod has left the worker of this maintenance and is an ordinary node. That ends when the
+     * maintenance takes the pod out of service to move it back.
+     */
+    boolean servesElsewhere(MaintenanceRequest m) {
+        boolean closed = pod(m).filter(pod -> pod.closed() && Children.isMarkedBy(m.name(), pod))
+                .isPresent();
+        PodWorkerPresence presence = presence(m);
+        return presence == PodWorkerPresence.AWAY || (presence == PodWorkerPresence.GOING_HOME && !closed);
+    }
+
+    private Optional<LiveSnapshot> find(String pod) {
+        Optional<String> labelled =
+                Optional.ofNullable(pods.get(pod)).flatMap(PodFacts::mark).map(Mark::snapshot);
+        List<Snapshot> own = snapshots.stream()
+                .filter(s -> isOf(s, pod) || labelled.equals(Optional.of(s.name())))
+                .filter(s -> !requests(s).isEmpty() || isLabelled(s))
+                .toList();
+        // Snapshots are compared by name. Their equals method compares the whole recorded cluster, which took a tenth
+        // of a drain's CPU time (measured with 30 pods).
+        Set<String> names = own.stream().map(Snapshot::name).collect(Collectors.toSet());
+        Set<String> replaced =
+                own.stream().flatMap(s -> s.record().replaces().stream()).collect(Collectors.toSet());
+        Optional<Snapshot> latest =
+                own.stream().filter(s -> !replaced.contains(s.name())).reduce((earlier, later) -> later);
+        return latest.map(snapshot -> live(
+                pod,
+                snapshot,
+                snapshots.stream()
+                        .filter(s -> !s.name().equals(snapshot.name())
+                                && s.placement().isPresent())
+                        .filter(s -> snapshot.record().replaces().contains(s.name())
+                                || (names.contains(s.name()) && !s.requests().isEmpty()))
+                        .map(s ->
+                                new LiveSnapshot(s, new SnapshotRequestList(requests(s), List.of()), List.of(), false))
+                        .toList()));
+    }
+
+    private LiveSnapshot live(String pod, Snapshot snapshot, List<LiveSnapshot> surplus) {
+        SnapshotRequestList stored =
+                new SnapshotRequestList(requests(snapshot), snapshot.record().replaces());
+        boolean keptOut = stored.requests().isEmpty()
+                || stored.requests().stream().anyMatch(entry -> keepsOut(byUid.get(entry.uid()), snapshot, stored));
+        Stream<SnapshotRequestList.Entry> joining = all.stream()
+                .filter(m -> keptOut
+                        && pod.equals(m.pod())
+                        && m.holds()
+                        && stored.of(m.uid()).isEmpty())
+                .filter(m -> surplus.stream()
+                        .allMatch(other -> other.record().of(m.uid()).isEmpty()))
+                .map(m -> SnapshotRequestList.Entry.on(m.uid(), workerOf(m, snapshot)));
+        SnapshotRequestList record = new SnapshotRequestList(
+                Stream.concat(stored.requests().stream(), joining).toList(), stored.replaces());
+        return new LiveSnapshot(snapshot, record, surplus, keptOut);
+    }
+
+    private boolean keepsOut(MaintenanceRequest m, Snapshot snapshot, SnapshotRequestList record) {
+        boolean serves = !m.wants()
+                && pod(m).flatMap(PodFacts::mark).isEmpty()
+                && (m.is(Fact.RESTORED) || m.stage() == MaintenanceStage.POSTPONED);
+        return !serves && presence(m, snapshot, record) == PodWorkerPresence.HERE;
+    }
+
+    /**
+     * Returns the existing requests that use the snapshot. A request also counts if only its own progress record names
+     * the snapshot, because earlier versions recorded a shared snapshot only there. An ending request that has handed
+     * the snapshot over to another request takes the snapshot back if that other request disappears.
+     */
+    private List<SnapshotRequestList.Entry> requests(Snapshot snapshot) {
+        boolean unused = snapshot.record().requests().stream().noneMatch(entry -> byUid.containsKey(entry.uid()));
+        Stream<SnapshotRequestList.Entry> joined = all.stream()
+                .filter(m -> !snapshot.isFor(m.uid()) && (m.wants() || unused))
+                .filter(m -> m.wants() || !m.spec().getSnapshotName().equals(snapshot.name()))
+                .filter(m -> m.snapshot().equals(Optional.of(snapshot.name())))
+                .map(m -> SnapshotRequestList.Entry.on(
+                        m.uid(), m.progress().get(Text.LAST_WORKER).or(() -> workerOf(m, snapshot))));
+        return Stream.concat(snapshot.requests().stream().filter(entry -> byUid.containsKey(entry.uid())), joined)
+                .toList();
+    }
+
+    private Optional<String> workerOf(MaintenanceRequest m, Snapshot snapshot) {
+        return pod(m).flatMap(PodFacts::kubernetesNode)
+                .or(() -> snapshot.placement().flatMap(Placement::machine));
+    }
+
+    private boolean isLabelled(Snapshot snapshot) {
+        return pods.values().stream()
+                .flatMap(pod -> pod.mark().stream())
+                .anyMatch(mark -> mark.snapshot().equals(snapshot.name()));
+    }
+
+    private static boolean isOf(Snapshot snapshot, String pod) {
+        return snapshot.placement()
+                .map(placement -> placement.podName().equals(pod))
+                .orElseGet(() -> snapshot.podLabel().equals(SnapshotMap.podLabel(pod)));
+    }
+
+    private Optional<PodFacts> pod(MaintenanceRequest m) {
+        return Optional.ofNullable(pods.get(m.pod()));
+    }
+
+    /**
+     * Returns the pod that the request names. Once the maintenance has begun, returns the pod in which the recorded
+     * node runs now, whose name may differ.
+     */
+    Optional<PodFacts> podOf(MaintenanceRequest m, Function<String, Optional<NodeId>> answers) {
+        Optional<Snapshot> begun =
+                of(m).map(LiveSnapshot::snapshot).filter(s -> s.placement().isPresent());
+        return begun.isPresent() ? NodeLocator.of(begun.get(), pods.values(), answers) : pod(m);
+    }
+
+    /** Returns the nodes of the cluster as the request's snapshot has them. */
+    Set<NodeId> recordedNodes(MaintenanceRequest m) {
+        return ofPod(m.pod())
+                .flatMap(live -> live.snapshot().placement())
+                .map(p -> p.positions().keySet())
+                .orElse(Set.of());
+    }
+
+    /** Returns all snapshots of the namespace, also those that are left over. */
+    List<Snapshot> snapshots() {
+        return snapshots;
+    }
+
+    /**
+     * Returns whether the request still asks for maintenance although its pod has left the worker and is an ordinary
+     * node.
+     */
+    boolean isAway(MaintenanceRequest m) {
+        return m.wants() && servesElsewhere(m);
+    }
+
+    /**
+     * Returns whether the maintenance has begun. That is the case if the request uses a snapshot, or if the pod has the
+     * maintenance label and no other request has a snapshot of the pod.
+     */
+    boolean hasBegun(MaintenanceRequest m) {
+        return of(m).isPresent() || (pod(m).flatMap(PodFacts::mark).isPresent() && !awaitsAdmission(m));
+    }
+
+    boolean movedSlots(MaintenanceRequest m) {
+        return of(m).filter(live -> !live.snapshot().transfers().isEmpty()).isPresent();
+    }
+
+    boolean borrows(MaintenanceRequest m) {
+        return of(m).filter(live -> !live.snapshot().loans().isEmpty()).isPresent();
+    }
+}

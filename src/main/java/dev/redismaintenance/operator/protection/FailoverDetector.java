@@ -1,0 +1,108 @@
+package dev.redismaintenance.operator.protection;
+
+import dev.redismaintenance.cluster.node.NodeRow;
+import dev.redismaintenance.cluster.view.Member;
+import dev.redismaintenance.operator.observe.ClusterOverview;
+import dev.redismaintenance.server.Endpoint;
+import dev.redismaintenance.server.ServerException;
+import dev.redismaintenance.server.Servers;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Detects a failover in one cluster by polling, because a failover changes nothing in Kubernetes. It asks one server
+ * for {@code CLUSTER NODES}, and compares the answer with the answer at the last check. The class is thread-safe.
+ */
+final class FailoverDetector {
+    /**
+     * The ProtectedCluster should show a failover within 30 seconds. This interval leaves the rest of that time for the
+     * check, and for waiting whether the other operator pod checks first.
+     */
+    private static final Duration INTERVAL = Duration.ofSeconds(10);
+
+    private record Roles(Endpoint server, Set<List<Object>> nodes) {}
+
+    private final Servers servers;
+    private Optional<Roles> known = Optional.empty();
+    private boolean checked;
+    private boolean asking;
+    private Instant next;
+
+    /** @param spread a number that differs between clusters, so that they are not all queried in the same second */
+    FailoverDetector(Servers servers, Instant now, int spread) {
+        this.servers = servers;
+        this.next = now.plusSeconds(INTERVAL.toSeconds() + Math.floorMod(spread, INTERVAL.toSeconds()));
+    }
+
+    synchronized void compareWith(ClusterOverview.Seen seen) {
+        checked = true;
+        known = seen.view().all().stream()
+                .filter(node -> node.reachable() && !node.isolated() && !node.failing())
+                .min(Comparator.comparing(Member::voter))
+                .map(node -> new Roles(
+                        seen.endpoints().get(node.id()),
+                        roles(node.report().orElseThrow().rows())));
+    }
+
+    /** Returns whether a poll is due. If the result is true, the caller must call {@link #hasChanged}. */
+    synchronized boolean starts(Instant now) {
+        boolean due = !asking && !now.isBefore(next);
+        if (due) {
+            asking = true;
+            next = now.plus(INTERVAL);
+        }
+        return due;
+    }
+
+    /**
+     * Polls the server, and returns whether the roles have changed. It also returns true if only the other operator pod
+     * has checked the cluster so far, because this process needs a check of its own to compare with.
+     */
+    boolean hasChanged() {
+        Optional<Roles> before = known();
+        Optional<Roles> after = before;
+        try {
+            after = before.map(roles -> new Roles(roles.server(), ask(roles.server())));
+        } finally {
+            replace(before, after);
+        }
+        return !after.equals(before) || !wasChecked();
+    }
+
+    /**
+     * Returns the roles that the server lists. The set is empty if the server does not answer, which also counts as a
+     * change.
+     */
+    private Set<List<Object>> ask(Endpoint server) {
+        try {
+            return roles(servers.rows(server));
+        } catch (ServerException e) {
+            return Set.of();
+        }
+    }
+
+    private static Set<List<Object>> roles(List<NodeRow> rows) {
+        return rows.stream()
+                .filter(row -> !row.handshake())
+                .map(row -> List.<Object>of(row.id(), row.primary(), row.slots().isEmpty(), row.failed()))
+                .collect(Collectors.toSet());
+    }
+
+    private synchronized Optional<Roles> known() {
+        return known;
+    }
+
+    private synchronized boolean wasChecked() {
+        return checked;
+    }
+
+    private synchronized void replace(Optional<Roles> before, Optional<Roles> after) {
+        asking = false;
+        known = known.equals(before) ? after : known;
+    }
+}
