@@ -28,9 +28,9 @@ class ComparisonTest {
     }
 
     @Test
-    void the_median_pause_and_the_median_attempts_fail_at_twice_the_measured_level() {
-        assertEquals(List.of(), of(ours(600, 4), ours(900, 9), ours(50, 2)).violations());
-        assertEquals(2, of(ours(601, 5), ours(900, 9), ours(50, 2)).violations().size());
+    void the_median_pause_and_the_median_attempts_fail_above_their_limits() {
+        assertEquals(List.of(), of(ours(400, 2), ours(900, 9), ours(50, 2)).violations());
+        assertEquals(2, of(ours(401, 3), ours(900, 9), ours(50, 2)).violations().size());
     }
 
     @Test

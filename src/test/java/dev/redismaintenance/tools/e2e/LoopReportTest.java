@@ -22,11 +22,7 @@ class LoopReportTest {
         assertEquals(List.of(), violations(run(0, 10, 40)));
     }
 
-    @Test
-    void pods_without_volumes_get_more_time_for_their_full_copies() {
-        assertEquals(List.of(), report(LoopCase.NONE_0, run(0, 4, 60)).violations());
-        assertEquals(1, report(LoopCase.NONE_0, run(0, 4, 61)).violations().size());
-    }
+    
 
     @Test
     void one_slow_run_of_three_is_shown_and_does_not_fail() {

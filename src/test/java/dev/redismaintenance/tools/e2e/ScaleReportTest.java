@@ -32,12 +32,12 @@ class ScaleReportTest {
 
     @Test
     void a_ratio_or_a_pause_far_above_the_measured_level_fails() {
-        put(ScaleTrial.LARGE_DRAIN, measured(31, 15, 601));
+        put(ScaleTrial.LARGE_DRAIN, measured(31, 15, 401));
         put(ScaleTrial.LARGE_HOOK, measured(10, 0, 50));
 
         assertEquals(
                 List.of(
-                        "large-drain: 30 pods, drain: the median pause of writes is 601 ms, and the limit is 600 ms",
+                        "large-drain: 30 pods, drain: the median pause of writes is 401 ms, and the limit is 400 ms",
                         "large-drain: the drain, against the same drain with the hook: 3.10, and the limit is 3.0"),
                 report(ScaleCase.LARGE_DRAIN).violations());
     }
