@@ -226,8 +226,8 @@ spec:
               overrideGates:
                 description: "Names of safety checks to override. Whoever sets this\
                   \ field must have the verb \"override\" on nodemaintenances.redis-maintenance.dev.\
-                  \ It works only if the operator runs with redis-maintenance.override-gates=true.\
-                  \ CapacityAvailable cannot be overridden. Default: none."
+                  \ It works only with operator.overrideGates=true in the operator's\
+                  \ chart. CapacityAvailable cannot be overridden. Default: none."
                 items:
                   enum:
                   - "ClusterHealthy"

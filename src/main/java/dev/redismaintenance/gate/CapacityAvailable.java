@@ -9,6 +9,7 @@ import dev.redismaintenance.cluster.slots.KeyLoss;
 import dev.redismaintenance.cluster.text.Bytes;
 import dev.redismaintenance.cluster.text.Plural;
 import dev.redismaintenance.cluster.view.Member;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -45,18 +46,18 @@ final class CapacityAvailable implements Gate {
         KeyLoss allowed = question.moving().allowed();
         long missing = unplaced + missing(question, allowed);
         String rooms = Plural.some(question.now().all().stream()
-                .filter(m -> incoming.containsKey(m.id()) || unplaced > 0 && takes(question, m)).map(m -> roomText(question, m)).toList());
+                .filter(m -> incoming.containsKey(m.id()) || unplaced > 0 && takes(question, m)).map(m -> roomText(question, m)).toList(), 2);
         if (missing > 0) {
-            String away = Plural.some(question.now().all().stream().filter(m -> m.role() == Role.PRIMARY && !m.available()
-                    && !question.away().leaving().contains(m.id()) && !incoming.containsKey(m.id()))
-                    .map(m -> m.name() + " (" + whyUnavailable(m) + ")").toList(), 2);
+            List<Member> unavailable = question.now().all().stream().filter(m -> m.role() == Role.PRIMARY && !m.available()
+                    && !question.away().leaving().contains(m.id()) && !incoming.containsKey(m.id())).toList();
+            String away = Plural.some(unavailable.stream().map(m -> m.name() + " (" + whyUnavailable(m) + ")").toList(), 2);
             if (rooms.isEmpty() && !away.isEmpty()) {
                 return Verdict.refused(CapacityAvailable, Bytes.text(all) + " of data must move, and no other primary is available: " + away
                         + ". Get them ready first");
             }
             return Verdict.refused(CapacityAvailable, Bytes.text(all) + " of data must move, but there is no room for " + Bytes.text(missing)
                     + ". " + (rooms.isEmpty() ? "There is no other primary" : "Free memory: " + rooms)
-                    + (away.isEmpty() ? "" : ". Not available: " + away)
+                    + (unavailable.isEmpty() ? "" : ". Not available: " + Plural.some(unavailable.stream().map(Member::name).toList(), 2))
                     + ". Raise maxmemory or the memory limit"
                     + wayOfCaches(allowed));
         }

@@ -107,7 +107,7 @@ final class ConflictingMaintenances {
                     .toList();
             return goesFirst(inShard.isEmpty() ? ofOtherWorkers : inShard)
                     + ", because both at once would leave the shard of "
-                    + primary.name() + " (slots " + primary.slots() + ") too few in-sync copies";
+                    + primary.name() + " too few copies";
         });
     }
 

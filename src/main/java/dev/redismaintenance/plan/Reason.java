@@ -190,7 +190,8 @@ public enum Reason {
     BudgetTooSmall(HoldPurpose.NOTHING,
             "A PodDisruptionBudget of yours would keep a drain from ending. Usually an evicted pod cannot start elsewhere, and uses it up. "
                     + "No data is copied for such a drain.",
-            "Change the budget as the message says, or remove it. "
+            "Change the budget as the message says, or remove it. If Kubernetes cannot count its pods, you can also give minAvailable "
+                    + "as a number of pods. "
                     + "The operator still releases only what the cluster can spare."),
     BudgetsOverlap(HoldPurpose.NOTHING, "Several PodDisruptionBudgets select one pod, so Kubernetes refuses each eviction of it.",
             "Keep one of the budgets."),

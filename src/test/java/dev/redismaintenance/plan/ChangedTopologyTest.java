@@ -56,7 +56,7 @@ class ChangedTopologyTest {
         String empty = story.cluster().role("cache-6") == Role.PRIMARY ? "cache-6" : "cache-7";
         story.cluster().personMovesSlots("cache-1", empty, SOME);
         story.tick(5);
-        restored(story, "cache-1 was primary of [5461-10921]", empty + " was primary of []");
+        restored(story, "cache-1 was primary of [5461-10921]", empty + " was primary without slots");
         assertEquals(SOME, story.cluster().slots(empty));
     }
 
@@ -119,7 +119,7 @@ class ChangedTopologyTest {
         gone(story, "cache-4");
         story.cluster().personReplicates("cache-6", "cache-1");
         story.tick(10);
-        restored(story, "cache-6 was primary of []");
+        restored(story, "cache-6 was primary without slots");
         assertEquals("cache-1", story.cluster().primaryOf("cache-6").orElseThrow());
     }
 

@@ -117,7 +117,7 @@ final class PodLoginCandidates {
         sentences.add(
                 tried.isEmpty()
                         ? "To use another Secret or a user, set auth in the annotation " + PodReader.CONNECTION
-                        : "If the Secret has changed since the server started, give the server the new password: ACL SETUSER default '>NEW-PASSWORD'");
+                        : "If the Secret has changed, give the server the new password: ACL SETUSER default '>NEW-PASSWORD'");
         return Optional.of(String.join(". ", sentences));
     }
 

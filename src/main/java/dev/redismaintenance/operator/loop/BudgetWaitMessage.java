@@ -2,7 +2,6 @@ package dev.redismaintenance.operator.loop;
 
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.cluster.pod.PodFacts;
-import dev.redismaintenance.cluster.text.MessageText;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.operator.observe.DisruptionBudgetReader;
@@ -31,7 +30,7 @@ record BudgetWaitMessage(Kubernetes kubernetes) {
         if (!late
                 || !MaintenanceIntent.wants(worker)
                 || MaintenanceIntent.dryRun(worker)
-                || !(decision.holds() || decision instanceof Decision.Done)) {
+                || !(decision instanceof Decision.Wait || decision instanceof Decision.Done)) {
             return decision;
         }
         // Without the webhook, the operator cannot see whether the drain has tried to evict a pod.
@@ -46,9 +45,9 @@ record BudgetWaitMessage(Kubernetes kubernetes) {
             Optional<DrainForecast> held = refused.isEmpty()
                     ? Optional.empty()
                     : new DisruptionBudgetReader(kubernetes, r.namespace().name(), !noWebhook).of(name, refused);
-            return held.map(why -> decision.saying(
-                            MessageText.withNextStep(decision.message(), "The drain waits, because " + why.message())))
-                    .orElse(decision);
+            // A worker that is ready keeps saying so. A refusal keeps its own next step, which the budget does not replace.
+            String ready = decision instanceof Decision.Done ? decision.message() + "; " : "";
+            return held.map(why -> decision.saying(ready + "the drain waits, because " + why.message())).orElse(decision);
         } catch (KubernetesException e) {
             LOG.debug("the budgets of worker {} are not known: {}", name, e.getMessage());
             return decision;

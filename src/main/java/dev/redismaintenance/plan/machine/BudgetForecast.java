@@ -136,8 +136,7 @@ public record BudgetForecast(List<PodFacts> pods, List<DisruptionBudget> budgets
     /** Returns why the budget allows no eviction even if all its pods are healthy, and how to fix that. */
     private static Optional<String> defect(DisruptionBudget budget, DisruptionBudget.Counts counts) {
         String fix =
-                ". Let its selector match only the pods of the servers, or give minAvailable as a number of pods, also in its "
-                        + "chart or manifest: kubectl edit pdb " + ShellText.quote(budget.name()) + " -n "
+                ". Let its selector match only the pods of the servers, also in its chart or manifest: kubectl edit pdb " + ShellText.quote(budget.name()) + " -n "
                         + budget.namespace();
         boolean expectsNone = counts.expected() == 0 && counts.healthy() > 0;
         return counts.failure()

@@ -172,8 +172,7 @@ final class DemotionPlanner {
         return TakeoverChecks.cannotWrite(target)
                 .map(why -> Decisions.refuse(
                         Reason.DiskFull,
-                        target.name() + " " + why + repair + ". Until then only an in-sync replica can take over: "
-                                + candidates.whyNone()));
+                        target.name() + " " + why + repair));
     }
 
     private Way way() {

@@ -207,7 +207,7 @@ public final class EnterPlanner {
     }
 
     private Optional<Decision> unreadable() {
-        return s.trouble().filter(cause -> s.view().blind()).map(cause -> Decisions.refuse(cause.reason(), "the worker must not be shut down, because no server of the cluster can be read: " + cause.message()));
+        return s.trouble().filter(cause -> s.view().blind()).map(cause -> Decisions.refuse(cause.reason(), "no server of the cluster can be read: " + cause.message()));
     }
 
     private Optional<Decision> stopMoves() {

@@ -193,7 +193,7 @@ class PodPasswordLoginsTest {
     void a_rotated_secret_is_explained_and_used_as_soon_as_the_server_has_it() throws Exception {
         PodFacts pod = pod(ENV);
         cluster.secrets.put("auth", Map.of("pw", "new-s3cret"));
-        assertFails(pod, "If the Secret has changed since the server started, give the server the new password");
+        assertFails(pod, "If the Secret has changed, give the server the new password");
         required = "new-s3cret";
         assertEquals(Optional.of("new-s3cret"), observe(pod).password());
     }

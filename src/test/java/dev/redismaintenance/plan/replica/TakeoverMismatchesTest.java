@@ -141,8 +141,8 @@ class TakeoverMismatchesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"'', cache-0 has no masterauth", "wrong-secret, such as a wrong masterauth or masteruser"})
-    void a_link_that_stays_down_names_the_setting_and_the_log(String password, String advice) {
+    @CsvSource({"'', cache-0 has no masterauth", "wrong-secret, and its masterauth and masteruser"})
+    void a_link_that_stays_down_names_the_setting(String password, String advice) {
         set("masterauth", password, "secret");
         story.enters().cluster().cutLink("cache-0", true);
         story.off().waits(Reason.WaitingForReplica, "its replication link is down", advice);

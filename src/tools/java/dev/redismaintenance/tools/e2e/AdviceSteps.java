@@ -235,7 +235,7 @@ record AdviceSteps(HoldSteps steps) {
             Polling.untilNothing(
                     "the wait for the budget",
                     TIMEOUT,
-                    () -> Optional.of(status.get()).filter(s -> !s.contains("The drain waits")));
+                    () -> Optional.of(status.get()).filter(s -> !s.contains("the drain waits")));
             Advice.follow(status.get());
             drain.join();
         } finally {

@@ -19,7 +19,10 @@ record MessagesAreClear(CaseRun run, WebhookAnswerLog refusals) implements Oracl
     private static final Pattern SHELL_COMMAND = Pattern.compile("(for pod in |kubectl |printf %s).*?( \\. |$)");
 
     private static final Pattern SERVER_COMMAND =
-            Pattern.compile("(on \\S+: )?CLUSTER (MEET \\S+ \\d+|(FORGET|REPLICATE) [0-9a-f]{40})");
+            Pattern.compile("(on \\S+: )?CLUSTER (MEET \\S+ \\d+|(FORGET|REPLICATE) [0-9a-f]{40}|FAILOVER \\w+ on \\S+)|ACL SETUSER .*");
+
+    /** Such a message is a report, which has to list every difference from the snapshot. */
+    private static final Pattern DIFFERENCES = Pattern.compile("not as recorded: |differs from the snapshot|Left in place: ");
 
     private static final Pattern QUOTED_STATUS = Pattern.compile("NodeMaintenance \\S+ (is stalled|reports) ");
 
@@ -28,8 +31,7 @@ record MessagesAreClear(CaseRun run, WebhookAnswerLog refusals) implements Oracl
         Stream<String> statuses = run.maintenances().stream()
                 .flatMap(maintenance -> ConditionList.find(maintenance, ConditionType.Ready).stream())
                 .filter(ready -> ready.getStatus() == ConditionStatus.False)
-                // This message is a report: it lists every difference from the snapshot.
-                .filter(ready -> !ready.getMessage().contains("not as recorded: "))
+                .filter(ready -> !DIFFERENCES.matcher(ready.getMessage()).find())
                 .map(Condition::getMessage);
         Stream.concat(refusals.held().stream().map(WebhookAnswerLog.Held::message), statuses)
                 .forEach(message -> fault(message)

@@ -39,7 +39,7 @@ import java.util.stream.Stream;
  * down, nobody can say of it.
  */
 final class Restoration {
-    private static final Pattern CLAUSE = Pattern.compile("(cache-\\d+) (?:was (?:primary|replica) of|is no longer a member)");
+    private static final Pattern CLAUSE = Pattern.compile("(cache-\\d+) (?:was (?:primary|replica) |is no longer a member)");
     private final World world;
     private final InMemoryCluster cluster;
     private List<Snapshot> snapshotsBefore = List.of();
