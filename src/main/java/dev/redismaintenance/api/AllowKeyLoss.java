@@ -3,8 +3,11 @@ package dev.redismaintenance.api;
 /** Says whether keys may be lost when slots must move and no other primary has room for them. */
 public enum AllowKeyLoss {
     Never,
-    /** Primaries that are full take slots too where they evict keys, and evict by their own policy. */
+    /**
+     * Slots may move to a full primary whose {@code maxmemory-policy} evicts keys. That primary evicts keys to make
+     * room.
+     */
     Evict,
-    /** In addition, slots for which a primary has no room move there without their keys. */
+    /** Like {@code Evict}. In addition, a slot moves without its keys if the target primary has no room for them. */
     Drop
 }

@@ -2,9 +2,12 @@ package dev.redismaintenance.api;
 
 /** Says when the maintenance of a Kubernetes Node may evict pods, so that they are recreated on other Nodes. */
 public enum EvictPods {
-    /** Only where otherwise no copy of a shard, or no majority, would remain outside the machine. */
+    /**
+     * Evicts a pod only if a shard would otherwise have no copy on the other workers, or if those workers would have no
+     * majority of the primaries.
+     */
     WhenNeeded,
-    /** In addition, each pod as soon as it is in maintenance. */
+    /** Evicts every pod as soon as it is in maintenance, so that no pod of the Redis cluster stays on the worker. */
     Always,
     Never
 }

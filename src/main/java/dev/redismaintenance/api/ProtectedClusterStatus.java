@@ -56,7 +56,7 @@ public record ProtectedClusterStatus(
         this(shards, pods, reason, checkedAt, conditions, workloads, workers, omittedWorkers, spares, null);
     }
 
-    /** Creates the status of a cluster without spares. */
+    /** Creates the status of a cluster that has no spare servers (primaries without slots). */
     public ProtectedClusterStatus(
             Integer shards,
             int pods,

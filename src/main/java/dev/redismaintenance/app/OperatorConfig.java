@@ -47,13 +47,16 @@ public interface OperatorConfig {
     Duration rescheduleTimeout();
 
     /**
-     * Whether a manual maintenance deletes a pod that serves nothing, after a PodDisruptionBudget has refused the
-     * eviction of that pod for 10 seconds.
+     * Whether a manual maintenance deletes a pod after a PodDisruptionBudget has refused its eviction for 10 seconds.
+     * This applies only to a pod whose Redis server no longer serves any slots.
      */
     @WithDefault("true")
     boolean deleteAfterRefusedEviction();
 
-    /** The default of {@code spec.waitForClientsSeconds}, which automatic maintenances use. */
+    /**
+     * How many seconds a pod is kept after its handover while clients still send commands to it. This is the default of
+     * {@code spec.waitForClientsSeconds}, and automatic maintenances use it.
+     */
     @WithDefault("0")
     int waitForClientsSeconds();
 

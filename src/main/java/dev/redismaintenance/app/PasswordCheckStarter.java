@@ -18,7 +18,10 @@ import java.time.Duration;
 final class PasswordCheckStarter {
     private static final Duration PERIOD = Duration.ofSeconds(2);
 
-    /** The check has its own timer, because a Redis server that does not answer must not delay a drain. */
+    /**
+     * The logins run on their own timer, so that a Redis server that does not answer cannot delay the handling of
+     * drains.
+     */
     private final SharedTimer timer = new SharedTimer();
 
     void start(@Observes StartupEvent started, OperatorConfig config, Informers informers, MaintenanceLoop loop) {

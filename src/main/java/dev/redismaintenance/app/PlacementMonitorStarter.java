@@ -22,8 +22,8 @@ final class PlacementMonitorStarter {
     private static final Duration CHECK = Duration.ofSeconds(30);
 
     /**
-     * The monitor has its own timer, because a Redis server that does not answer must not delay the shared timer. The
-     * shared timer checks whether the maintenances that report Ready are still ready.
+     * The monitor has its own timer, because it can block on a Redis server that does not answer. On the operator's
+     * shared timer, that would delay the check of whether a maintenance that reports Ready is still safe.
      */
     private final SharedTimer timer = new SharedTimer();
 

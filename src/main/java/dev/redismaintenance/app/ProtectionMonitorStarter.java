@@ -42,8 +42,8 @@ final class ProtectionMonitorStarter {
     private final SharedTimer timer = new SharedTimer();
 
     /**
-     * Reports the pods that stopped without a handover. That report has its own timer, because it may wait for Redis
-     * servers that do not answer, and must not delay the checks of the clusters.
+     * Runs the reporting of pods that stopped without a handover. The reporting can block on Redis servers that do not
+     * answer, so it does not share a timer with the periodic checks of the clusters.
      */
     private final SharedTimer missedHandoverTimer = new SharedTimer();
 

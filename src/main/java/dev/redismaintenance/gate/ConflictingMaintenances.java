@@ -14,12 +14,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds the other maintenances of a cluster for which a step has to wait. A step waits for another maintenance only if
- * the two maintenances conflict, and {@code RequestOrder} has put the other maintenance first.
+ * Decides whether the next step of a maintenance has to wait for another maintenance of the same Redis cluster. It
+ * waits only if the two conflict, and {@code RequestOrder} has given the other maintenance priority.
  *
  * <p>Two maintenances conflict if they change the same shard, or if either of them moves slots. Maintenances of
- * different workers also conflict if a shard or the majority of the primaries would not survive the loss of all these
- * workers. Failovers need no rule here, because a pending failover delays every step in its cluster.
+ * different workers also conflict if losing all these workers at once would cost a shard or the majority of the
+ * primaries. Two failovers at once need no rule here, because a pending failover already delays every step in its
+ * cluster.
  */
 final class ConflictingMaintenances {
     private final Question question;
@@ -30,7 +31,7 @@ final class ConflictingMaintenances {
         this.view = question.now();
     }
 
-    /** Returns the message of the wait, or empty if the step may be taken. */
+    /** Returns a message that names the maintenance to wait for, or empty if no other maintenance blocks the step. */
     static Optional<String> of(Question question) {
         return new ConflictingMaintenances(question).find();
     }
@@ -60,8 +61,9 @@ final class ConflictingMaintenances {
     }
 
     /**
-     * Returns whether the other maintenance concerns a shard that this step changes, or takes this maintenance's node
-     * down with its worker. If the other maintenance's node is unknown, that node may be in any shard.
+     * Returns whether the other maintenance ({@code peer}) affects a shard that this step changes, or takes down the
+     * worker of this maintenance's Redis server. To be safe, also returns true if the other maintenance's server is
+     * unknown.
      */
     private boolean sharesShard(Peer peer) {
         Optional<NodeId> own = question.moving().home();
@@ -79,8 +81,8 @@ final class ConflictingMaintenances {
     }
 
     /**
-     * Returns the message of the wait if the cluster cannot lose the workers of the other maintenances and of this
-     * maintenance at once.
+     * Returns why this maintenance has to wait, if the Redis cluster would not survive losing its worker and the
+     * workers of the other maintenances at the same time.
      */
     private Optional<String> combinedOutage(List<Peer> ofOtherWorkers) {
         if (ofOtherWorkers.isEmpty()) {
@@ -120,9 +122,9 @@ final class ConflictingMaintenances {
     }
 
     /**
-     * Returns the message of the wait if the majority of the primaries would be lost. A primary that has its own
-     * maintenance does not count as lost, because it hands its shard over first. All other primaries on those workers
-     * count as lost.
+     * Returns why this maintenance has to wait, if the workers of all the maintenances together run so many primaries
+     * that no majority would remain. A primary that has its own maintenance is not treated as lost, because it hands
+     * its shard over before its worker goes down.
      */
     private Optional<String> withoutMajority(Set<NodeId> otherNodes, List<Peer> ofOtherWorkers) {
         Set<NodeId> down = new HashSet<>(otherNodes);

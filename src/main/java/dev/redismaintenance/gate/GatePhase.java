@@ -12,18 +12,21 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Lists the safety checks (gates) that can block a step in each phase of a maintenance. All gates are always evaluated
- * and reported. A new gate blocks only in the phases that list it here.
+ * Lists for each phase of a maintenance which safety checks ("gates") can block the next step. The operator always
+ * evaluates and reports all checks. A new check blocks nothing until it is added to a phase here.
  */
 public enum GatePhase {
     /** Before a maintenance begins, and before each of its steps that changes the cluster. */
     STEP(ClusterHealthy, QuorumSafe, RedundancyKept, CapacityAvailable, CommandsPermitted, NoOtherOperation),
     /**
-     * The operator has not chosen the targets for a node's slots yet. RedundancyKept is left out, because it would
-     * count the node as the only copy of these slots.
+     * Slots have to leave a primary, but the operator has not chosen their new owners yet. The check RedundancyKept is
+     * left out, because it would always fail: until then, that primary looks like the only copy of the slots.
      */
     SLOT_PLANNING(ClusterHealthy, QuorumSafe, CapacityAvailable, CommandsPermitted, NoOtherOperation),
-    /** No replica can take over. RedundancyKept is left out, because the missing replica is the more useful reason to report. */
+    /**
+     * A primary has to hand over, but none of its replicas can take over. The check RedundancyKept is left out, because
+     * its failure would hide the more useful message about the missing replica.
+     */
     NO_ELIGIBLE_REPLICA(ClusterHealthy, QuorumSafe, CapacityAvailable, CommandsPermitted, NoOtherOperation),
     /**
      * A slot migration of this maintenance is unfinished. The migration continues without waiting for other
@@ -31,15 +34,23 @@ public enum GatePhase {
      */
     OWN_SLOTS_OPEN(ClusterHealthy, QuorumSafe, RedundancyKept, CapacityAvailable, CommandsPermitted),
     /**
-     * The operator is about to complete somebody else's unfinished slot migration. ClusterHealthy is left out, because
-     * only that step makes the cluster healthy again.
+     * The operator is about to complete a slot migration that somebody else has left unfinished. The check
+     * ClusterHealthy is left out, because it fails until this very step has completed the migration.
      */
     FOREIGN_SLOTS_OPEN(QuorumSafe, CapacityAvailable, CommandsPermitted, NoOtherOperation),
-    /** Before the node returns to service. Quorum and redundancy are checked before each later step. */
+    /**
+     * The maintenance ends, and the server is about to return to service. The checks QuorumSafe and RedundancyKept are
+     * left to the following steps, which restore the roles and slots.
+     */
     OPENING(ClusterHealthy, CapacityAvailable, CommandsPermitted, NoOtherOperation),
-    /** The node is in maintenance. Nothing is changed, so other operations do not matter. */
+    /**
+     * The server is in maintenance, and the operator only confirms that stopping it is still safe. That changes nothing
+     * in the cluster, so the check NoOtherOperation is left out.
+     */
     IN_MAINTENANCE(ClusterHealthy, QuorumSafe, RedundancyKept, CapacityAvailable, CommandsPermitted),
-    /** Before a snapshot is taken in advance, which changes nothing. */
+    /**
+     * A user has asked the operator to record roles, slots and settings ahead of a maintenance. That changes no server.
+     */
     ADVANCE_SNAPSHOT(ClusterHealthy, NoOtherOperation);
 
     @SuppressWarnings("ImmutableEnumChecker") // The set never leaves this class.
@@ -49,7 +60,7 @@ public enum GatePhase {
         this.gates = EnumSet.of(first, others);
     }
 
-    /** Returns the verdicts of the gates that can block in this phase. */
+    /** Returns only the results of those safety checks that can block a step in this phase. */
     public List<Verdict> heard(List<Verdict> all) {
         return all.stream().filter(verdict -> gates.contains(verdict.gate())).toList();
     }

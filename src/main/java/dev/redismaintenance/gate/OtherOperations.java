@@ -44,8 +44,8 @@ public record OtherOperations(
     }
 
     /**
-     * Returns a copy with other maintenances, with the spares that they have borrowed and the slots that they have
-     * moved.
+     * Returns a copy in which the other maintenances are replaced, together with the servers that they have borrowed as
+     * replicas and the slots that they have moved.
      */
     public OtherOperations with(List<Peer> others, Set<NodeId> spares, SlotRanges movedSlots) {
         return new OtherOperations(others, spares, movedSlots, rollouts, takeovers, away, emptyPods);

@@ -29,8 +29,9 @@ public final class ReplicationBacklogCheck {
     }
 
     /**
-     * Returns the memory of the server once it has sent its slots. A Redis server that has atomic migration sends at
-     * least its last slot that way, however full the server was, and so creates a backlog.
+     * Predicts the memory use of a primary after it has migrated its slots away. With atomic slot migration, Redis
+     * creates a replication backlog on the sender, so the size of the backlog is added. Even a very full server sends
+     * at least its last slot that way.
      */
     static Memory afterSending(NodeReport report) {
         return report.setting(Setting.REPL_BACKLOG_SIZE)

@@ -5,11 +5,11 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The nodes that the safety checks count as unavailable.
+ * The Redis nodes that the safety checks treat as lost when they decide whether the cluster survives a step.
  *
- * @param down nodes that may go down at any moment, so that an election must succeed without them
- * @param leaving the nodes in {@code down}, and all nodes whose pods are about to be evicted. These nodes do not count
- *     as copies of a shard
+ * @param down the nodes that can go down at any moment, so that a failover must get its majority without their votes
+ * @param leaving the nodes in {@code down}, and all nodes whose pods are about to be evicted. Each shard needs a copy
+ *     of its data on some other node
  */
 public record UnavailableNodes(Set<NodeId> down, Set<NodeId> leaving) {
     public UnavailableNodes {

@@ -85,8 +85,8 @@ public final class ApiCalls {
                             + advice,
                     e);
         }
-        // A patch of a NodeMaintenance that no longer exists counts as a conflict. Another operator pod can remove the
-        // finalizer at any moment, and this pod's cache learns of the deletion only later.
+        // A 404 for the patch of a NodeMaintenance is reported as a conflict, because it only means that the cache is
+        // outdated: another operator pod has removed the finalizer, and so completed the deletion.
         boolean gone = e.getCode() == HttpURLConnection.HTTP_NOT_FOUND && call.startsWith("patch nodemaintenances");
         if (e.getCode() == HttpURLConnection.HTTP_CONFLICT || gone) {
             return KubernetesException.ofConflict("could not " + call + ": " + sentence, e);

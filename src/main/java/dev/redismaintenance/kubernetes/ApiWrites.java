@@ -25,8 +25,9 @@ import java.util.function.Function;
 public record ApiWrites(KubernetesClient client, ExtraMetadata extra, boolean dryRun) {
     private static final int TOO_MANY_REQUESTS = 429;
     /**
-     * Is added to the client's request timeout. The client and an admission webhook both time out after 10 s by
-     * default. The client has to wait longer, to receive the error that names the webhook which has not answered.
+     * Extra time for the request timeout of a write. By default, the Kubernetes client and an admission webhook both
+     * time out after 10 s. The client has to wait longer, or it misses the API server's error that names the slow
+     * webhook.
      */
     private static final int EXTRA_MILLIS = 2000;
 
@@ -118,9 +119,10 @@ public record ApiWrites(KubernetesClient client, ExtraMetadata extra, boolean dr
     }
 
     /**
-     * Sends the write without retries first, and again with the client's retries only after a temporary failure. The
-     * client retries every 429 and 5xx for about 20 s, also if the cause is an admission webhook that is down. The
-     * operator's Lease would expire in that time, before the operator could name that webhook in the status.
+     * Sends the write once without retries, and repeats it with the client's retries only after a temporary failure.
+     * The client's retries take about 20 s for any 429 or 5xx, even if an admission webhook is simply down. The
+     * operator's lock on the Redis cluster (a Kubernetes Lease) would expire meanwhile, and the operator could no
+     * longer report the broken webhook in the status.
      *
      * @throws KubernetesClientException for the caller to interpret
      */
@@ -144,7 +146,7 @@ public record ApiWrites(KubernetesClient client, ExtraMetadata extra, boolean dr
                 .withRequestRetryBackoffLimit(0)
                 .withRequestTimeout(timeout > 0 ? timeout + EXTRA_MILLIS : timeout)
                 .build();
-        // the builder does not copy the impersonation
+        // fabric8's ConfigBuilder does not copy the impersonated user and groups, so they are copied here.
         once.setImpersonateUsername(config.getImpersonateUsername());
         once.setImpersonateGroups(config.getImpersonateGroups());
         once.setImpersonateExtras(config.getImpersonateExtras());

@@ -33,8 +33,8 @@ public record ExtraMetadata(Map<String, String> labels, Map<String, String> anno
     private static final String NAME_RULE =
             "at most 63 letters, digits, '-', '_' or '.', with a letter or digit at both ends";
     /**
-     * The limit for the user's annotations. Kubernetes allows 256 KiB of annotations on an object, and the operator
-     * needs room for its own annotations on a snapshot's ConfigMap.
+     * The size limit for the user's extra annotations. Kubernetes allows 256 KiB of annotations on an object, and the
+     * operator needs the rest for its own annotations on the ConfigMaps that it creates.
      */
     private static final int MOST_BYTES = 64 * 1024;
 
@@ -61,7 +61,7 @@ public record ExtraMetadata(Map<String, String> labels, Map<String, String> anno
     }
 
     /**
-     * Reads the two settings. Each is a map in YAML or JSON.
+     * Parses the operator's settings for extra labels and extra annotations. Each is a map in YAML or JSON.
      *
      * @throws IllegalArgumentException with a message that names the environment variable
      */

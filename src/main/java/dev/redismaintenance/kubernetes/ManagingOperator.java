@@ -18,7 +18,9 @@ public record ManagingOperator(String name, Optional<String> pause) {
     public static final String ANY_PAUSE = "for example by scaling its Deployment to 0";
 
     private static final String MANAGED_BY = "app.kubernetes.io/managed-by";
-    /** Helm does not count, because it does not reconcile what it has installed. */
+    /**
+     * A pod that is "managed by" Helm has no operator to pause, because Helm does not reconcile what it has installed.
+     */
     private static final String HELM = "Helm";
     /** The label on the pods of a ValkeyCluster (valkey-io/valkey-operator). */
     private static final String VALKEY_CLUSTER = "valkey.io/cluster";
@@ -54,8 +56,9 @@ public record ManagingOperator(String name, Optional<String> pause) {
     }
 
     /**
-     * Returns whether the managing operator is known to assign slots to a primary that has no slots. Both operators
-     * with a known pause command do that.
+     * Returns whether the other operator is known to assign slots to an empty primary, which would undo a maintenance's
+     * slot migration. That is true of valkey-operator and of OT-CONTAINER-KIT's redis-operator, the only two with a
+     * known pause command.
      */
     public boolean refillsPrimaries() {
         return pause.isPresent();

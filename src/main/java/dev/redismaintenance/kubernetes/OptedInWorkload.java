@@ -48,19 +48,18 @@ public record OptedInWorkload(
                 .orElseGet(() -> pod.name().replaceFirst("-[0-9]+$", ""));
     }
 
-    /** Returns whether only the annotation of the namespace has selected the pods. */
+    /** Returns whether the pods have opted in only through their Namespace, and not by an annotation of their own. */
     public boolean onlyByNamespace() {
         return annotatedUid.isEmpty()
                 && pods.stream().noneMatch(pod -> pod.reach().automatic());
     }
 
     /**
-     * Returns the pods that the operator contacts first to discover the cluster. All of them are from one workload,
-     * because the pods of the other workloads may no longer be members of that cluster.
+     * Returns the pods that the operator contacts first to discover the Redis cluster. All of them are from one
+     * workload, because the pods of the other workloads might no longer be members of that cluster.
      *
-     * <p>The operator may send a password to these pods. So a pod with the annotation
-     * {@code redis-maintenance.dev/ignore} is omitted, unless its workload has opted in itself and not only through its
-     * namespace.
+     * <p>These pods can receive the Redis password. So if only the Namespace has opted in, pods with the annotation
+     * {@code redis-maintenance.dev/ignore} are left out.
      */
     public static List<PodFacts> seedsOf(List<OptedInWorkload> workloads) {
         return workloads.stream()

@@ -22,9 +22,9 @@ public record PlacementRepairRequest(
     }
 
     /**
-     * Creates the request for the cluster of this ProtectedCluster. If replicas are changing their shards while the
-     * cluster loses its opt-in, that change must still finish. The request then uses the pods of the workloads that the
-     * ProtectedCluster still lists.
+     * Collects the workloads and pods of the Redis cluster that the ProtectedCluster describes. A user can remove the
+     * opt-in annotation while a replica is moving to another shard, and that move must still finish. In that case, the
+     * pods are found through the workload names in the ProtectedCluster's status.
      */
     public static PlacementRepairRequest of(
             StoredProtectedCluster report, List<OptedInWorkload> all, List<PodFacts> pods) {
@@ -51,7 +51,10 @@ public record PlacementRepairRequest(
                         .toList();
     }
 
-    /** Returns {@code KEEP} unless all workloads have the same valid value. */
+    /**
+     * Returns the mode that the placement annotations of the cluster's workloads ask for. If they differ or are
+     * invalid, returns {@code KEEP}, which repairs nothing.
+     */
     public PlacementMode mode() {
         return workloads.stream()
                 .findFirst()
@@ -60,7 +63,7 @@ public record PlacementRepairRequest(
                 .orElse(PlacementMode.KEEP);
     }
 
-    /** Returns why the annotations have no effect, with the next step. */
+    /** Returns a message for the user if the placement annotations are invalid, or differ between the workloads. */
     public Optional<String> problem() {
         Optional<String> invalid = workloads.stream()
                 .filter(workload -> modeOf(workload).isEmpty())

@@ -28,8 +28,10 @@ public record PodFailureHints(
             new PodFailureHints(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
 
     /**
+     * The Secret from which a container reads a Redis password.
+     *
      * @param variable the name of the environment variable
-     * @param key      empty if the pod takes all keys of the Secret
+     * @param key empty if the pod takes all keys of the Secret
      */
     public record Login(String variable, String secret, Optional<String> key) {}
 }

@@ -8,8 +8,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Selects the pods of a namespace that a decision depends on. A selected pod is found even if it does not look like a
- * Redis server.
+ * Selects pods of a namespace by name, controller, IP address or worker. The operator normally caches only pods that
+ * look like Redis servers, but a query finds other pods too.
  *
  * @param fresh the subset of {@code names} that is read from the API server instead of the informer's cache
  * @param controllers selects the pods of these controllers

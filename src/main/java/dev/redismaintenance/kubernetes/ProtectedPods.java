@@ -25,8 +25,8 @@ public interface ProtectedPods {
     boolean isKept(String namespace, PodFacts pod);
 
     /**
-     * Returns whether the pod has opted in, and its StatefulSet does not remove it permanently. The pod may already
-     * have been deleted.
+     * Returns whether the operator should have protected this pod from stopping without a handover. That is so if the
+     * pod has opted in, and its StatefulSet does not remove it permanently. The pod can already be deleted.
      */
     default boolean wouldHold(String namespace, PodFacts pod) {
         return find(namespace, pod.name()).isPresent() && isKept(namespace, pod);

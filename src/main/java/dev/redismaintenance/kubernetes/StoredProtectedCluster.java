@@ -35,8 +35,8 @@ public record StoredProtectedCluster(
     }
 
     /**
-     * Reads the progress of the placement repair from its annotation. A damaged annotation is ignored. The repair then
-     * plans anew, and the new plan also gives each shard a replica.
+     * Reads the progress of the placement repair from its annotation. A damaged annotation is safe to ignore: the
+     * operator then plans the repair anew, and the new plan also covers a shard that was left without a replica.
      */
     private static RepairRecord repairOf(ObjectMeta metadata) {
         try {
@@ -56,9 +56,9 @@ public record StoredProtectedCluster(
     }
 
     /**
-     * Returns whether the reconciliation of the cluster has to work on the placement repair. That is the case if
-     * progress is stored, or if the status lists steps and the annotation allows a repair. So the operator takes no
-     * step before the status has shown the planned steps.
+     * Returns whether the placement repair has work to do: either a repair has stored its progress, or the status lists
+     * planned steps and the user's annotation allows them. The steps are taken from the status, so that users can see
+     * each step there before the operator takes it.
      */
     public boolean needsPass() {
         return !repair.equals(RepairRecord.NONE)
@@ -69,9 +69,9 @@ public record StoredProtectedCluster(
     }
 
     /**
-     * Returns why the worker could not be drained. The status lists only some workers, and those that cannot be drained
-     * come first. So an omitted worker can be undrainable only if all listed workers are undrainable. In that case the
-     * omitted worker gets the message of the first listed worker.
+     * Returns why the worker could not be drained, according to the status. The status lists at most ten workers, the
+     * undrainable ones first. If all of them are undrainable and more were omitted, an unlisted worker is assumed to be
+     * undrainable too, and gets a general message.
      */
     public Optional<String> whyNotDrainable(String worker) {
         List<ProtectedClusterStatus.Worker> listed =

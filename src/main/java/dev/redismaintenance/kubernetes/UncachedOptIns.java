@@ -16,8 +16,9 @@ public interface UncachedOptIns {
     Set<String> statefulSets(String namespace) throws KubernetesException;
 
     /**
-     * Returns the pods that have opted in. A pod with a recorded request to stop is included too, because it may have
-     * inherited its opt-in from a deleted StatefulSet, and no annotation shows such an opt-in.
+     * Returns the pods that have opted in to automatic maintenance, and the pods on which the webhook has recorded a
+     * request to stop. The latter can be protected without any opt-in annotation, if their annotated StatefulSet was
+     * deleted without its pods.
      *
      * @param sets the result of {@link #statefulSets}
      */

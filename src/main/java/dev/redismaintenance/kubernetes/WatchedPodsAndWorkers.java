@@ -13,7 +13,10 @@ import java.util.Set;
  */
 public interface WatchedPodsAndWorkers extends ProtectedPods {
 
-    /** Returns the names of the pods that have opted in without an annotation on their StatefulSet, by namespace. */
+    /**
+     * Returns the names of the pods that have opted in by their own annotation, by their Namespace, or as orphans of an
+     * annotated StatefulSet. The result is grouped by namespace.
+     */
     Map<String, Set<String>> optedInPods();
 
     /** Returns the names of the StatefulSets that have opted in to automatic maintenance, by namespace. */
@@ -28,12 +31,15 @@ public interface WatchedPodsAndWorkers extends ProtectedPods {
     /** Returns the cached pods of the namespace, whether or not they have opted in. */
     List<PodFacts> pods(String namespace);
 
-    /** Returns the update plans of the StatefulSets of these pods, by the name of the StatefulSet. */
+    /**
+     * Returns the rolling update settings (target revision, partition) of these pods' StatefulSets, by StatefulSet
+     * name.
+     */
     Map<String, UpdatePlan> updates(String namespace, Set<String> pods);
 
     /**
-     * Returns whether a scale-down has removed the pod of this name. Returns false if the StatefulSet is scaled to
-     * zero, because that counts as a pause and not as a removal.
+     * Returns whether a scale-down has removed the pod of this name for good. Returns false if the StatefulSet is
+     * scaled to zero, because the operator assumes that such a cluster is only paused.
      */
     boolean isScaledAway(String namespace, String pod);
 
@@ -41,8 +47,8 @@ public interface WatchedPodsAndWorkers extends ProtectedPods {
     boolean lacksStatefulSet(String namespace, String pod);
 
     /**
-     * Returns whether the caches hold all opt-ins of the namespace. With incomplete caches, the operator would wrongly
-     * end the maintenances of the pods that are missing there.
+     * Returns whether the caches are complete enough to tell which pods of the namespace have opted in. Otherwise a pod
+     * that is only missing from a cache would seem to have opted out, and the operator would end its maintenance.
      */
     boolean knows(String namespace);
 

@@ -34,7 +34,9 @@ public record WorkerDrainState(
         this(name, cordoned, holders, removal, declined, false, false);
     }
 
-    /** Returns whether an eviction from this Node counts as a drain. */
+    /**
+     * Returns whether the Node is cordoned or marked for removal. The operator treats an eviction from it as a drain.
+     */
     public boolean isLeaving() {
         return cordoned || removal.isPresent();
     }

@@ -4,12 +4,13 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Holds what {@code INFO} says about the clients of a server. The counters tell whether a costly {@code CLIENT LIST}
- * can find anything.
+ * Holds what {@code INFO} says about the clients of a Redis server. From these cheap counters, the operator decides
+ * whether the costly {@code CLIENT LIST} is worth sending.
  *
  * @param connected the number of client connections, including the operator's own connection
  * @param redirections a counter that changes whenever the server rejects a command because it does not own the slot
- * @param traits what the server's connections do. The operator lists the connections for this purpose only in a dry run
+ * @param traits the client behaviours that a maintenance would disturb, such as blocking commands. The operator
+ *     collects them only in a dry run
  * @param failure why the operator could not list the connections
  */
 public record ClientActivity(

@@ -11,12 +11,15 @@ public enum ClientTrait {
     BLOCKS,
     SUBSCRIBES,
     SUBSCRIBES_TO_SHARD,
-    /** Lettuce 6 does not refresh its slot map unless it is told to (measured, 6.6.0). */
+    /**
+     * The client is the Java library Lettuce 6. By default it does not refresh its map of slots to servers, so it keeps
+     * using the old primary after a failover (measured, 6.6.0).
+     */
     LETTUCE_6;
 
     /**
-     * The blocking commands. A client that runs one of them in a loop is not blocked at every moment, so the name of
-     * its last command counts, and not its flag.
+     * The commands that block while they wait for data. They are recognised by name, because a client that calls BLPOP
+     * in a loop lacks the "blocked" flag of {@code CLIENT LIST} between two calls.
      */
     private static final Set<String> BLOCKING =
             Set.of("blpop", "brpop", "blmove", "blmpop", "brpoplpush", "bzpopmin", "bzpopmax", "bzmpop");

@@ -19,7 +19,7 @@ public record DataFormat(String flavour, int release) {
     private static final Pattern VERSION = Pattern.compile("(\\d{1,4})\\.(\\d{1,2})\\b.*");
     private static final int MAJOR = 100;
     private static final String VALKEY = "valkey";
-    /** The last version whose data format both Redis and Valkey read. */
+    /** Version 7.2, the last version whose data format both Redis and Valkey read. */
     private static final int COMMON = 702;
     /** The Redis versions that introduced a new data format, and the last version whose format is known. */
     private static final Formats OF_REDIS = new Formats(List.of(700, COMMON, 704), 800);

@@ -3,17 +3,18 @@ package dev.redismaintenance.cluster.node;
 import dev.redismaintenance.cluster.NodeId;
 
 /**
- * Records that the operator has seen one process of a server, and which place that server had in its cluster. A restart
- * changes the run ID. {@code CLUSTER RESET HARD} changes only the node ID.
+ * Records the role in which the operator has seen one Redis process. With this record, the operator can later tell a
+ * person's change of the cluster from the effect of a restart. A restart changes the run ID, while
+ * {@code CLUSTER RESET HARD} changes only the node ID.
  */
 public record ObservedServerProcess(NodeId node, String runId, Standing standing) {
-    /** The place that the server had in its cluster. */
+    /** The server's role in its cluster at the time when the operator saw the process. */
     public enum Standing {
         PRIMARY,
         REPLICA,
         /** Somebody had made the server a replica of another shard. */
         MOVED,
-        /** The server knew no other node, and the other nodes had forgotten the server. */
+        /** Somebody had removed the server from the cluster, for example with {@code redis-cli --cluster del-node}. */
         REMOVED
     }
 

@@ -3,8 +3,8 @@ package dev.redismaintenance.cluster.node;
 import java.util.List;
 
 /**
- * Lists the optional ACL permissions of the operator's Redis user. Without such a permission a maintenance still works,
- * but it checks, restores or saves less.
+ * Lists the ACL permissions that the operator's Redis user can do without. Each missing permission turns a feature off.
+ * For example, without {@code BGSAVE} the operator does not save a server's data after a slot migration.
  */
 public enum OptionalPermission {
     ACL_DRYRUN(
@@ -59,8 +59,9 @@ public enum OptionalPermission {
     }
 
     /**
-     * Returns whether the operator may try the command when {@code ACL DRYRUN} cannot confirm the permission. That is
-     * safe if nothing is lost when the server refuses the command in the middle of a maintenance.
+     * Returns whether the operator simply sends this command when it cannot check the permission with
+     * {@code ACL DRYRUN} first. That is true only if a refusal of the command in the middle of a maintenance loses
+     * nothing.
      */
     public boolean mayBeTried() {
         return this != ACL_DRYRUN && this != FUNCTION_LOAD && this != BGSAVE;
@@ -70,7 +71,10 @@ public enum OptionalPermission {
         return sentence;
     }
 
-    /** Returns a complete command for {@code ACL DRYRUN}, which also checks the number of arguments. */
+    /**
+     * Returns a sample call of the command, with which {@code ACL DRYRUN} tests the permission. The call needs
+     * arguments, because {@code ACL DRYRUN} also checks their number.
+     */
     public List<String> example() {
         return example;
     }

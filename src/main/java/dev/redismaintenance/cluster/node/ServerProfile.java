@@ -50,8 +50,9 @@ public record ServerProfile(
     public static final String CODE_NOT_READ = "";
 
     /**
-     * Identifies a server's secrets by numbers, so that the planners can compare secrets without seeing them. Different
-     * secrets have different numbers, and 0 means unknown.
+     * Replaces a server's password and certificate authority with numbers. The code that plans a maintenance can then
+     * check whether two servers share a secret, without seeing the secret. Different secrets have different numbers,
+     * and 0 means unknown.
      *
      * @param password the number of the default user's password
      * @param authority the number of the certificate authority that vouches for the server

@@ -4,13 +4,13 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A PodDisruptionBudget that selects Redis pods.
+ * A PodDisruptionBudget that selects Redis pods. A pod is "released" once the operator has labelled it as safe to stop.
  *
- * @param pods the pods that the budget selects once they are released. For the closed budget, these are the pods that
- *     it selects before they are released
- * @param closed whether this is the closed budget, which blocks all evictions and does not select released pods
+ * @param pods the pods that the budget selects once they are released. If {@code closed} is true, these are the pods
+ *     that it selects before they are released
+ * @param closed whether the budget forbids all evictions of its pods, but stops selecting a pod once it is released
  * @param counts the status of the budget; empty until the disruption controller has seen the budget's present spec
- * @param evictsUnready whether an unready pod may be evicted whatever the counts are
+ * @param evictsUnready whether the budget always allows the eviction of an unready pod ({@code AlwaysAllow})
  * @param owner the resource of another operator that owns the budget, and would undo a change of it
  */
 public record DisruptionBudget(

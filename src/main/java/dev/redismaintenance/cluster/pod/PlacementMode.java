@@ -4,13 +4,18 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** What the owner of a cluster allows the operator to do about its placement. */
+/**
+ * Says what the operator is allowed to change to spread primaries and replicas, so that the cluster survives the loss
+ * of any one worker. The cluster's owner chooses the mode with an annotation.
+ */
 public enum PlacementMode {
-    /** The operator only reports a risky placement, and changes nothing. */
+    /** The operator only reports that the cluster would not survive the loss of a worker, and changes nothing. */
     KEEP,
-    /** The operator may fail shards over, which copies no data. */
+    /** The operator is allowed to spread the primaries over the workers with failovers, which copy no data. */
     FAILOVER,
-    /** The operator may also attach replicas to other shards. */
+    /**
+     * Like {@code FAILOVER}. In addition, the operator is allowed to move replicas to other shards, which copies data.
+     */
     REPAIR;
 
     public static final String ANNOTATION = "redis-maintenance.dev/placement";

@@ -15,7 +15,7 @@ public record StopRequest(Kind kind, Instant at) {
          * the whole worker.
          */
         Drain,
-        /** Any other eviction, such as an eviction by the vertical pod autoscaler. */
+        /** An eviction that is not part of a drain, such as an eviction by the vertical pod autoscaler. */
         Eviction,
         /** The rolling update of the pod's StatefulSet. */
         Update,
@@ -26,7 +26,11 @@ public record StopRequest(Kind kind, Instant at) {
         /** A scale-down of the StatefulSet removes the pod permanently. */
         ScaleDown;
 
-        /** Returns whether the request waits only for a failover. The webhook itself creates the maintenance for such a request. */
+        /**
+         * Returns whether the request is handled like a pod deletion: it can be delayed only for seconds, which is
+         * enough for a failover but not for a slot migration. The webhook itself creates the NodeMaintenance for such a
+         * request.
+         */
         public boolean isDeletion() {
             return this == Deletion || this == Resize || this == ScaleDown;
         }

@@ -8,7 +8,8 @@ import java.util.stream.Stream;
 /**
  * Names the TLS files of a pod's server. The record holds no file contents, so the pod cache can keep it.
  *
- * @param authorities the directory {@code tls-ca-cert-dir}. All keys of a Secret that is mounted there count
+ * @param authorities the directory {@code tls-ca-cert-dir}, whose CA certificates can come from any key of a Secret
+ *     that is mounted there
  * @param encryptedKey whether the server needs a passphrase for its private key
  */
 public record TlsFiles(
@@ -22,7 +23,7 @@ public record TlsFiles(
      * subject, a dot and a number.
      */
     public static final Pattern HASHED_NAME = Pattern.compile("[0-9a-f]{8}\\.\\d+");
-    /** Stands for all keys of a Secret that match {@link #HASHED_NAME}. No real key can contain this character. */
+    /** A wildcard for all keys of a Secret that match {@link #HASHED_NAME}. Kubernetes allows no "*" in a real key. */
     public static final String HASHED_KEYS = "*";
 
     public static final TlsFiles NONE =

@@ -4,8 +4,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Combines messages. The first sentence of a message gives the cause, and the rest gives the next step. Other ways out
- * are in the manual, under the reason.
+ * Edits the messages that users read in a status or an event. The first sentence of such a message gives the cause of a
+ * problem, and the rest tells the user what to do next.
  */
 public final class MessageText {
 
@@ -24,25 +24,31 @@ public final class MessageText {
         return Stream.of(message.split(Pattern.quote(END_OF_SENTENCE)));
     }
 
-    /** Replaces the next step of the message, for a caller that knows a better step. */
+    /** Keeps the first sentence of the message (the cause), and replaces the advice after it with {@code step}. */
     public static String withNextStep(String message, String step) {
         return cause(message) + END_OF_SENTENCE + step;
     }
 
-    /** Appends a sentence. The full stop stands apart from a command, so that nobody copies both. */
+    /**
+     * Appends a sentence to the message. If the message ends with a kubectl command, a space is put before the full
+     * stop, so that a user does not copy the full stop with the command.
+     */
     public static String followedBy(String message, String sentence) {
         String last = message.substring(message.lastIndexOf(END_OF_SENTENCE) + 1);
         boolean endsWithCommand = last.contains("kubectl ") && !last.endsWith(" ");
         return message + (endsWithCommand ? " " : "") + END_OF_SENTENCE + sentence;
     }
 
-    /** Adds a sentence between the cause and the next step, so that a command stays at the end of the message. */
+    /** Inserts the warning after the first sentence, so that a command at the end of the message stays easy to copy. */
     public static String withWarning(String message, String warning) {
         String cause = cause(message);
         return cause + END_OF_SENTENCE + warning + message.substring(cause.length());
     }
 
-    /** Names the reason after the cause. A command often ends the message, and must stay fit for copying. */
+    /**
+     * Adds the reason in parentheses to the first sentence, so that a command at the end of the message stays easy to
+     * copy.
+     */
     public static String withReason(String message, String reason) {
         String cause = cause(message);
         return cause + " (" + reason + ")" + message.substring(cause.length());

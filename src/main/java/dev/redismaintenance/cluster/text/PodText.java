@@ -7,7 +7,7 @@ import java.util.regex.Pattern;
 /** Formats a message about a pod, so that the message begins with the name of the pod and does not repeat the name. */
 public final class PodText {
 
-    /** The beginning that {@link #about} writes: the name, an optional remark, and a colon or a space. */
+    /** Matches the start of a message about a pod, such as "pod cache-1: " or "pod cache-1 (1 of 2) ". */
     private static final Pattern SUBJECT = Pattern.compile("pod ([^\\s:]+)(?: \\(\\d+ of \\d+\\))?(: | )");
 
     private PodText() {}
@@ -29,7 +29,10 @@ public final class PodText {
         return Optional.of(SUBJECT.matcher(message)).filter(Matcher::lookingAt).map(found -> found.group(1));
     }
 
-    /** Returns the message as the end of a sentence that has named the pod already, as in "pod cache-1 waits because". */
+    /**
+     * Removes the pod's name from the start of the message, for use in a sentence that has named the pod already. For
+     * example, "pod cache-1 is not ready" becomes "it is not ready".
+     */
     public static String continuing(String pod, String message) {
         Matcher found = SUBJECT.matcher(message.startsWith(pod + " ") ? "pod " + message : message);
         if (!found.lookingAt() || !found.group(1).equals(pod)) {

@@ -11,13 +11,14 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Builds the placement to record when a pod enters a second maintenance before its first maintenance has been restored.
- * The result is the present placement, plus everything that the earlier placement still has to restore: the pod's role,
- * the workers, the shards of the replicas, and the settings.
+ * Merges two records of a cluster's placement (roles, slots, workers and settings), from which the operator restores
+ * the cluster after a maintenance. This is needed when a pod enters a second maintenance before the first has been
+ * undone. For example, a primary hands its shard over for a drain, and is updated while it is still a replica. After
+ * the update, it has to become the primary again.
  *
- * <p>The second maintenance cannot simply reuse the earlier placement, because the pod may have served for hours since
- * then. A handover or a slot migration needs the present node IDs, slots and settings, and has to know which nodes are
- * down.
+ * <p>The result is the present placement, plus what the earlier placement still has to restore: the pod's role, the
+ * workers, the shards of the replicas, and the settings. The earlier placement alone can be hours old, and a handover
+ * or a slot migration needs the present node IDs, slots and settings, and has to know which nodes are down.
  */
 public final class PlacementMerger {
 
@@ -34,10 +35,10 @@ public final class PlacementMerger {
     }
 
     /**
-     * Merges the earlier placement into the present placement.
+     * Returns the present placement, changed so that restoring it also undoes the pod's earlier maintenance.
      *
-     * @param formerIds the IDs that the node had before it lost its files
-     * @param spares the spare nodes that the pod's maintenance has borrowed
+     * @param formerIds the node IDs that the pod's Redis server had before it lost its files
+     * @param spares the servers that the pod's maintenance has borrowed as temporary replicas
      * @param activation the ID of the merged placement, which distinguishes it from both inputs
      */
     public static Placement of(
@@ -51,7 +52,8 @@ public final class PlacementMerger {
         Map<NodeId, Position> afterwards =
                 withEarlierRoles(present.withoutMaintenances(), earlier.with(earlier.withoutMaintenances(), Map.of()));
         afterwards.values().removeAll(positions.values());
-        // the epoch orders the maintenances of a shard, and this pod's maintenance began at the earlier epoch
+        // The cluster's epoch tells which of several maintenances of a shard began first. The merged record keeps the
+        // earlier epoch, because this pod's first maintenance began then.
         return new Placement(
                 present.node(),
                 present.podName(),
@@ -74,16 +76,18 @@ public final class PlacementMerger {
         Map<NodeId, Position> restored = new TreeMap<>(now);
         restored.keySet().removeIf(id -> formerIds.contains(id) && !id.equals(present.node()));
         SlotRanges shard = present.shardSlots(present.node());
-        // the node gets its earlier role back, unless somebody has attached the node to another shard since
+        // The server gets back the role that it had before its first maintenance, unless somebody has attached it to
+        // another shard since.
         if (shard.isEmpty() || shard.intersects(before.shardSlots(before.node()))) {
             Placement.giveBack(restored, before.own());
             rejoinEarlierShard(restored, before.node(), before);
         }
-        // this comes after the role is given back, because a spare that has taken the shard over can return to its
-        // former shard only once it owns no slots
+        // Servers that were borrowed as temporary replicas return to their own shards. This must come after giveBack: a
+        // borrowed server that was promoted cannot leave while it still owns the shard's slots.
         restored.putAll(Placement.sparesHome(restored, spares, List.of(before)));
-        // the other replicas return to their earlier shards. A replica that now belongs to a shard with slots returns
-        // only if the node has no slots, because the replica has then followed the node's migrated slots
+        // The other replicas return to their earlier shards. A replica that now serves a shard with slots stays there,
+        // unless the server in maintenance has given its slots away. In that case the replica has only followed those
+        // slots to their temporary owner.
         before.positions().keySet().stream()
                 .filter(id -> !id.equals(before.node())
                         && (shard.isEmpty() || present.shardSlots(id).isEmpty()))

@@ -8,11 +8,11 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Holds the stored progress of the repair of a cluster's placement. The operator writes the record before each step, so
- * that any operator pod can continue the repair.
+ * The progress of a placement repair, which spreads primaries and replicas over the workers. The operator stores this
+ * record before each step, so that another operator pod can continue after a crash.
  *
- * @param change the change of replicas that is under way
- * @param attempts the recent failovers and changes of replicas, the oldest first
+ * @param change the move of replicas to other shards that is under way
+ * @param attempts the recent failovers and moves of replicas, the oldest first
  */
 public record RepairRecord(Optional<Change> change, List<Attempt> attempts) {
     public static final RepairRecord NONE = new RepairRecord(Optional.empty(), List.of());
@@ -31,27 +31,27 @@ public record RepairRecord(Optional<Change> change, List<Attempt> attempts) {
     }
 
     /**
-     * The move of a node into a shard, as a replica. A shard is identified by one of its slots, because its primary can
-     * change.
+     * The move of a Redis node into a shard, as a replica. A shard is identified by one of its slots, because its
+     * primary can change.
      *
      * @param slot a slot of the shard that the node joins
-     * @param home a slot of the node's former shard; empty for a spare
+     * @param home a slot of the node's former shard; empty if the node was in no shard with slots
      */
     public record Move(NodeId node, int slot, Optional<Integer> home) {}
 
-    /** The progress of a change of replicas. */
+    /** Tells how far the operator has got with moving one or two replicas to other shards. */
     public enum Phase {
         /** No node has received {@code CLUSTER REPLICATE} yet. */
         PREPARED,
         FIRST_SENT,
         SECOND_SENT,
-        /** The first node returns to its former shard. */
+        /** The operator has given the change up, and sends the replica that moved first back to its former shard. */
         CANCELLED
     }
 
     /**
-     * A change of replicas, which consists of one or two moves. The second node moves out of the shard that the first
-     * node joins, and it moves only when the first node is in sync.
+     * Moves one replica to another shard, or makes two replicas change places. For example, replica A joins the shard
+     * of replica B. B leaves only when A is in sync, so that this shard always has a replica in sync.
      *
      * @param pinned the nodes on which the repair sets {@code cluster-allow-replica-migration} to no, and has to set it
      *     back to yes
@@ -70,10 +70,11 @@ public record RepairRecord(Optional<Change> change, List<Attempt> attempts) {
     }
 
     /**
-     * One failover or change of replicas that the repair has tried.
+     * One failover or move of a replica that the placement repair has tried. The operator remembers its attempts, so
+     * that it stops repeating a step that keeps failing or that somebody keeps undoing.
      *
-     * @param run the run ID of the node. An attempt after a restart is not counted as a repetition, because the restart
-     *     has taken the node's role, and nobody has undone the repair on purpose
+     * @param run the run ID of the Redis process. It changes with a restart, so a step that a restart has undone can be
+     *     tried again
      */
     public record Attempt(boolean failover, NodeId node, String run, Instant at) {
         public boolean repeats(Attempt other) {
@@ -90,7 +91,7 @@ public record RepairRecord(Optional<Change> change, List<Attempt> attempts) {
         return new RepairRecord(change, Stream.concat(kept, Stream.of(attempt)).toList());
     }
 
-    /** Returns the record without the attempt of its present change. */
+    /** Forgets the latest attempt, so that a step which a maintenance has interrupted is not counted as a failure. */
     public RepairRecord withoutLastAttempt() {
         return new RepairRecord(change, attempts.subList(0, Math.max(0, attempts.size() - 1)));
     }

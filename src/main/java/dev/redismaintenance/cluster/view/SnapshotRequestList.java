@@ -5,26 +5,28 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Lists the NodeMaintenances (the requests) that share the snapshot of one pod. The list is stored with that snapshot.
- * A pod has only one valid snapshot, which is kept until the last of these requests has ended.
+ * Lists the NodeMaintenances ("requests") that share one pod's snapshot, which is the record of roles, slots and
+ * settings to restore. The list is stored with the snapshot. A pod has only one valid snapshot, which is kept until the
+ * last of these NodeMaintenances has ended.
  *
  * @param replaces the names of the pod's earlier snapshots. They are no longer valid, and the operator deletes them
  *     next
  */
 public record SnapshotRequestList(List<Entry> requests, List<String> replaces) {
 
-    /** Stands for a snapshot without such a list. That snapshot belongs only to the request that took it. */
+    /** The value for a snapshot that stores no list of NodeMaintenances. Only its creator uses such a snapshot. */
     public static final SnapshotRequestList NONE = new SnapshotRequestList(List.of(), List.of());
 
     /**
-     * One request that uses the snapshot.
+     * One NodeMaintenance that shares the pod's snapshot (the record of roles, slots and settings to restore).
      *
-     * @param uid the UID of the pod's NodeMaintenance
-     * @param worker the worker on which the pod ran when the request began. The safety checks count that worker as down
-     * @param visits whether the pod had only moved to that worker during an earlier request, and originally ran on
-     *     another worker
-     * @param superseded whether the pod has served since this request, and a later request has taken it out of service
-     *     again
+     * @param uid the UID of the NodeMaintenance
+     * @param worker the worker on which the pod ran when this maintenance began. The safety checks assume that this
+     *     worker goes down
+     * @param visits whether that worker is not the pod's original worker. For example, the drain of worker A has moved
+     *     the pod to B, and this maintenance drains B
+     * @param superseded whether the pod has served again since this maintenance, and a later maintenance has taken it
+     *     out of service
      */
     public record Entry(String uid, Optional<String> worker, boolean visits, boolean superseded) {
 
@@ -47,7 +49,10 @@ public record SnapshotRequestList(List<Entry> requests, List<String> replaces) {
                 requests.stream().filter(entry -> !entry.uid().equals(uid)).toList(), replaces);
     }
 
-    /** Returns the record after later requests have taken the pod out of service again. */
+    /**
+     * Returns this list with the NodeMaintenances in {@code later} added, which take the pod out of service again. The
+     * other entries are marked as superseded.
+     */
     public SnapshotRequestList followedBy(List<Entry> later, Optional<String> recordedWorker, List<String> replaced) {
         Optional<String> home = requests.stream()
                 .filter(entry -> !entry.visits())

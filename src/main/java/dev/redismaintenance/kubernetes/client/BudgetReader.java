@@ -21,9 +21,9 @@ final class BudgetReader {
     private BudgetReader() {}
 
     /**
-     * Returns the budget with the pods that it selects, or empty if it selects none of the pods. An ordinary budget is
-     * matched against the labels that a pod has once it is released. A {@link ClosedBudget} is matched against the
-     * labels that a pod has before that.
+     * Returns the budget with the pods that it selects, or empty if it selects none of them. The operator adds the
+     * label {@code drainable} to a pod before its eviction, so an ordinary budget is matched as if each pod had that
+     * label. A {@link ClosedBudget} selects only pods without the label, so it is matched as if no pod had it.
      *
      * @param labels the labels of each pod, by the name of the pod
      */
@@ -66,8 +66,8 @@ final class BudgetReader {
     }
 
     /**
-     * Returns the error of the disruption controller, if it has failed on this budget. Such a status counts even if it
-     * looks outdated, because the controller does not advance {@code observedGeneration} when it fails
+     * Returns the error that Kubernetes' disruption controller has reported for this budget, if any. The error is valid
+     * even if {@code observedGeneration} is old, because the controller does not advance that field when it fails
      * ({@code failSafe} in {@code disruption.go}).
      */
     private static Optional<String> failure(PodDisruptionBudgetStatus status) {

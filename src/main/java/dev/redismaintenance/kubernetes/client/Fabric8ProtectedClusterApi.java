@@ -77,8 +77,8 @@ public final class Fabric8ProtectedClusterApi implements ProtectedClusterApi {
     }
 
     /**
-     * Adds the cordon of the pod's worker to the pod's facts. A cordon can change the result of the cluster's check, so
-     * it has to look like a change of the pod.
+     * Records in the pod's facts whether its worker is cordoned. A changed pod triggers a new check of its Redis
+     * cluster, and a cordon has to trigger that check too, because it can change the result.
      */
     private PodFacts withCordon(PodFacts pod) {
         return pod.kubernetesNode()

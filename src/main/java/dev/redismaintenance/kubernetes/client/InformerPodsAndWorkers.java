@@ -112,8 +112,9 @@ public record InformerPodsAndWorkers(Informers informers, Set<String> removalTai
     }
 
     /**
-     * Looks the StatefulSet up by name, and falls back on an inherited opt-in. A recreated StatefulSet can adopt a pod
-     * and delete it within milliseconds, so the caches may still lack the pod's owner reference or the new StatefulSet.
+     * Finds the pod's StatefulSet by the pod's name if the pod has no owner reference. If the StatefulSet is not
+     * cached, the pod is expected to return if a deleted StatefulSet of that name had opted in. Both cases occur
+     * because a recreated StatefulSet can adopt a pod and delete it within milliseconds, before the caches are updated.
      */
     @Override
     public boolean isKept(String namespace, PodFacts pod) {

@@ -13,13 +13,14 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Lists the snapshot ConfigMaps, and parses each version of a ConfigMap only once. Parsing is costly, because every
- * step of a maintenance reads all snapshots, and each snapshot describes a whole cluster.
+ * Lists the ConfigMaps in which maintenances record the roles, slots and settings to restore ("snapshots"). Each
+ * version of a ConfigMap is parsed only once, because every step of a maintenance reads all snapshots, and each of them
+ * describes a whole Redis cluster.
  */
 final class SnapshotParseCache {
     /**
-     * The snapshots of the last list in each namespace, by UID and resourceVersion. They are kept for two minutes,
-     * because an idle maintenance lists the snapshots once a minute.
+     * The parsed ConfigMaps of each namespace, by UID and resourceVersion. They are kept for two minutes, so that a
+     * maintenance which is idle, and reads them only once a minute, still finds them.
      */
     private final ExpiringValues<String, Map<String, Snapshot>> last =
             new ExpiringValues<>(Duration.ofMinutes(2), System::nanoTime);

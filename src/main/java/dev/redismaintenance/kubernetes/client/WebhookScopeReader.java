@@ -14,9 +14,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Reads whether the webhook's configuration selects a namespace. With {@code failurePolicy: Ignore}, an eviction passes
- * both if the namespace is excluded and if the call of the webhook fails. Only the configuration tells which of the two
- * has happened.
+ * Reads whether the ValidatingWebhookConfiguration covers a namespace, to explain why an eviction was not refused. With
+ * {@code failurePolicy: Ignore}, there are two causes that look the same to a client: the namespace is excluded, or the
+ * API server could not call the webhook.
  */
 record WebhookScopeReader(KubernetesClient client, String configuration) {
     private static final String NAME_LABEL = "kubernetes.io/metadata.name";

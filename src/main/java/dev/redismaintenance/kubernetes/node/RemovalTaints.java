@@ -10,9 +10,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Recognises that an autoscaler or a cloud provider is about to remove a worker. A taint counts only if it is set at
- * the moment when the pods must be evicted. Taints that mark a worker as a candidate, or as next in line, do not count,
- * because they are often removed again.
+ * Recognises from a worker's taints that an autoscaler or a cloud provider is about to remove it. Only taints that are
+ * set when the pods must leave are used. Taints that merely mark a candidate for removal are ignored, because they are
+ * often taken off again.
  */
 public final class RemovalTaints {
     private static final String AUTOSCALER = "ToBeDeletedByClusterAutoscaler";
@@ -50,9 +50,9 @@ public final class RemovalTaints {
     }
 
     /**
-     * Returns whether the pods may have only minutes to be evicted. Karpenter normally waits as long as the drain
-     * takes, but not after the interruption notice of a spot instance. Karpenter sets the same taint in both cases, so
-     * every spot instance with that taint counts as having a deadline.
+     * Returns whether the worker's removal might leave only minutes to evict its pods. Karpenter normally waits as long
+     * as a drain takes, but not when a spot instance is interrupted. Its taint is the same in both cases, so the
+     * operator assumes a deadline for every spot instance with that taint.
      */
     public static boolean hasDeadline(Node node, Set<String> further) {
         Map<String, String> labels =

@@ -32,10 +32,12 @@ final class DisruptionApprovalReader {
     }
 
     /**
-     * Finds out from {@code managedFields} who has set the label {@code drainable}. That also works for a label of an
-     * earlier version of the operator. A copy of a pod can lose its {@code managedFields}, so that not even the
-     * maintenance annotation is recorded as the operator's. The label then counts as the operator's label, which the
-     * operator checks, and not as a person's override.
+     * Finds out from {@code managedFields} whether the operator or a person has set the label {@code drainable}. That
+     * matters because a person's label lets the pod stop without any safety check. Labels of earlier operator versions
+     * are recognised too.
+     *
+     * <p>A copied pod can lose its {@code managedFields}, so that even the operator's own maintenance annotation has no
+     * recorded author. To be safe, the label of such a pod is treated as the operator's, and is checked.
      */
     private static DisruptionApproval.Label label(ObjectMeta pod, Map<String, String> annotations) {
         Map<String, String> labels = Objects.requireNonNullElse(pod.getLabels(), Map.of());

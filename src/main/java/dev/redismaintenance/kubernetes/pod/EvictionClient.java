@@ -40,8 +40,9 @@ public final class EvictionClient {
     private static final Pattern BUDGET_NAME = Pattern.compile("^The disruption budget (\\S+) ");
 
     /**
-     * Matches the operator's webhook in both of its configurations, the main and the fail-closed configuration. The API
-     * server calls them at the same time, and names whichever refuses first.
+     * Matches the names of the operator's own webhooks in an error of the API server. The webhook is registered twice:
+     * in the main configuration, and in one that blocks evictions while the operator is down. The API server calls both
+     * at the same time, and names whichever refuses first.
      */
     private static final String OWN_WEBHOOK = "\"(disruptions|([0-9]+[.])?held)[.]redis-maintenance[.]dev\"";
 
@@ -143,8 +144,8 @@ public final class EvictionClient {
 
     /** Returns why a PodDisruptionBudget prevents the eviction. The API server also refuses a pod that has several budgets. */
     private static Optional<String> refusal(KubernetesClientException e) {
-        // A webhook or a policy can imitate the message of a budget. Its refusal must not count as a budget's, because
-        // the operator may delete a pod whose eviction a budget refuses.
+        // A refusal by a webhook or an admission policy is never taken for a budget's, even if its text looks the same.
+        // The operator can bypass a budget by deleting the pod, and must not bypass a policy that way.
         if (WriteRefusalReason.of(e)
                 .filter(by -> by == WriteRefusalReason.WEBHOOK || by == WriteRefusalReason.POLICY)
                 .isPresent()) {

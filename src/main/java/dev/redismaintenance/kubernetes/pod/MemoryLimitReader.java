@@ -13,16 +13,16 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * Reads the memory limit of a pod's Redis container. The container's spec has the desired limit, and its status has the
- * limit that the kubelet has applied. The two differ during a resize, which the kubelet may apply at any moment or
- * never. So the lower of the two limits counts.
+ * Reads the memory limit of a pod's Redis container. During an in-place resize, the limit in the spec differs from the
+ * applied limit in the status. The lower of the two is used, because the kubelet can apply the resize at any moment, or
+ * never.
  */
 final class MemoryLimitReader {
     private MemoryLimitReader() {}
 
     /**
-     * Returns the limit in bytes, or 0 if there is no limit. If it is unclear which container runs Redis, the container
-     * with the highest limit counts, because sidecars are usually small.
+     * Returns the limit in bytes, or 0 if there is no limit. If it is unclear which container runs Redis, the highest
+     * limit is used, because sidecars are usually small.
      */
     static long read(Pod pod) {
         List<Container> all = pod.getSpec().getContainers();

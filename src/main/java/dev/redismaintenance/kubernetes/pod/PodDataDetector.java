@@ -28,21 +28,25 @@ import java.util.stream.Stream;
 record PodDataDetector(Pod pod, List<Container> servers, List<ContainerStatus> statuses, boolean sidecarsReady) {
 
     /**
-     * A run that no probe has checked counts as having served only if it lasted this long. Without a probe, the kubelet
-     * reports a container as ready even if the server rejects its arguments and exits. The duration is an estimate.
+     * How long a container without a probe must have run before the operator assumes that Redis has stored data.
+     * Without a probe, the kubelet reports a container as ready even if Redis rejects its arguments and exits at once.
+     * The duration is an estimate.
      */
     private static final Duration SHORTEST_SERVICE = Duration.ofSeconds(10);
 
-    /** Returns whether the next start of the server may find data that a deletion of the pod would lose. */
+    /**
+     * Returns whether Redis might have written data to an emptyDir or an ephemeral volume. Such data survives a restart
+     * of the container, but is lost if the pod is deleted.
+     */
     boolean restartsWithData(Optional<Instant> runningSince) {
         return writable().anyMatch(PodDataDetector::endsWithPod)
                 && (servedInPresentRun(runningSince) || servedInLastRun());
     }
 
     /**
-     * Returns whether any file of the pod may hold data. A writable volume counts if the pod has ever been ready,
-     * because the status describes only the container's last run. A running container that has been ready counts even
-     * without a volume, because it still has the files that the server has written outside of volumes.
+     * Returns whether any file of the pod might hold Redis data. That is so in three cases: Redis can write to a volume
+     * that outlives the pod; it can write to any volume, and the pod has ever been ready; or the running container has
+     * been ready, and so can have data in its own file system.
      */
     boolean mayExist(Optional<Instant> runningSince) {
         boolean served = !isUnreadySince(podStart());
@@ -62,12 +66,18 @@ record PodDataDetector(Pod pod, List<Container> servers, List<ContainerStatus> s
         return writable().anyMatch(volume -> !endsWithPod(volume));
     }
 
-    /** A running container is no proof that Redis has served, because a script can run without starting the server. */
+    /**
+     * Returns whether the running container might have been ready since it started. Running alone does not show that
+     * Redis has data, because a start script can run without ever starting Redis.
+     */
     private boolean servedInPresentRun(Optional<Instant> runningSince) {
         return runningSince.isPresent() && !isUnreadySince(runningSince);
     }
 
-    /** Ignores a run that started at the epoch, which is the start time of a container that could not be started. */
+    /**
+     * Returns whether Redis might have served clients before its container last exited. A start time of 1970-01-01 is
+     * ignored, because it marks a container that could not be started.
+     */
     private boolean servedInLastRun() {
         return statuses.stream()
                 .flatMap(status -> lastRun(status).stream())
@@ -91,8 +101,9 @@ record PodDataDetector(Pod pod, List<Container> servers, List<ContainerStatus> s
     }
 
     /**
-     * The kubelet sets the start time after the pod's first conditions ({@code updateStatusInternal} in
-     * status_manager.go). So a pod that was never ready has been unready since that time or earlier.
+     * Returns the pod's start time, which shows whether the pod was ever ready. If it never was, ContainersReady has
+     * been false since this time or earlier, because the kubelet sets the first conditions before the start time
+     * ({@code updateStatusInternal} in status_manager.go).
      */
     private Optional<Instant> podStart() {
         return Optional.ofNullable(pod.getStatus().getStartTime()).map(Instant::parse);
@@ -111,7 +122,7 @@ record PodDataDetector(Pod pod, List<Container> servers, List<ContainerStatus> s
         return servers.stream().anyMatch(c -> c.getReadinessProbe() != null || c.getStartupProbe() != null);
     }
 
-    /** A kind of volume that is unknown here counts as writable. */
+    /** Returns the volumes to which Redis can write. To be safe, that includes volumes of an unknown type. */
     private Stream<Volume> writable() {
         Set<String> mounted = servers.stream()
                 .flatMap(container -> container.getVolumeMounts().stream())

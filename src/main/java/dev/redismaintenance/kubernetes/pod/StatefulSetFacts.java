@@ -64,8 +64,9 @@ public record StatefulSetFacts(
     }
 
     /**
-     * An outdated {@code observedGeneration} counts as a change under way, because the StatefulSet controller deletes
-     * the first pod before it updates the status ({@code performUpdate}).
+     * Returns whether the StatefulSet controller still has to replace or remove pods. That is assumed while
+     * {@code observedGeneration} is outdated, because the controller deletes the first pod before it updates the status
+     * ({@code performUpdate}).
      */
     private static boolean changesPods(StatefulSet set) {
         Optional<StatefulSetStatus> status = Optional.ofNullable(set.getStatus());

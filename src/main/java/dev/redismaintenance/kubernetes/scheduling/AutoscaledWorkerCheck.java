@@ -70,8 +70,9 @@ final class AutoscaledWorkerCheck {
     }
 
     /**
-     * The replacement gets no taints. A taint of the present worker either is tolerated by the pod, or was set after
-     * the pod was scheduled, and so would not be on a new worker.
+     * Builds the Node that an autoscaler would add in place of the pod's present worker. It needs no taints: the pod
+     * tolerates the taints that the worker had when the pod was scheduled, and a new worker would not have the later
+     * ones.
      */
     private static Node replacement(Node present) {
         Map<String, String> labels = new HashMap<>(labels(present));
@@ -81,8 +82,9 @@ final class AutoscaledWorkerCheck {
     }
 
     /**
-     * Returns whether the volume could be attached to the new worker. Only the zone and region labels are matched.
-     * Drivers of local disks identify a worker by their own labels, which the imagined worker has only copied.
+     * Returns whether the volume could be attached to a worker that an autoscaler adds. Only zone and region labels are
+     * matched. The simulated worker has copied its other labels from the present worker, so a local disk would wrongly
+     * seem to be available on it.
      */
     private static boolean attaches(PersistentVolume volume, Node added) {
         Map<String, String> location = new HashMap<>(labels(added));

@@ -173,8 +173,8 @@ public final class SchedulingPredicates {
     }
 
     /**
-     * Returns whether the Node counts for the spread constraint. By default a cordoned Node counts, so the few pods in
-     * its domain can keep the pod out of all other domains.
+     * Returns whether the scheduler includes the Node when it computes the skew of the spread constraint. By default it
+     * includes cordoned Nodes. So a cordoned zone without pods can keep the pod out of all other zones.
      */
     private boolean countsForSpread(TopologySpreadConstraint constraint, Node node) {
         return labels(node).containsKey(constraint.getTopologyKey())

@@ -25,8 +25,8 @@ public final class ApiReadCache {
     private final Map<Key, CachedRead> reads = new ConcurrentHashMap<>();
 
     /**
-     * The reads that are under way. {@link #forget} removes a read from this map, so that its result is not cached: the
-     * result may lack the write of another thread.
+     * The reads that are under way. When another thread writes to the API server, {@link #forget} removes the affected
+     * reads from this map. Their results are then not cached, because they might predate that write.
      */
     private final Map<Key, Object> running = new HashMap<>();
 
@@ -84,9 +84,9 @@ public final class ApiReadCache {
     }
 
     /**
-     * Returns a value that stays the same until a pod, a NodeMaintenance or a snapshot of the namespace changes, or a
-     * worker's cordon. Returns empty while one of the first three kinds is not watched. The watch of workers is
-     * optional.
+     * Returns a token that callers compare with an earlier token, to learn whether anything has changed. It changes
+     * with any pod, NodeMaintenance or snapshot ConfigMap of the namespace, and with a worker's cordon. Returns empty
+     * while pods, NodeMaintenances or ConfigMaps are not watched, because changes would then be missed.
      */
     public Optional<Object> version(String namespace) {
         List<Optional<Long>> needed = Stream.of(

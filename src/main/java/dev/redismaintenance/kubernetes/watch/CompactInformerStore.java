@@ -131,8 +131,9 @@ final class CompactInformerStore<T extends HasMetadata, V> {
         }
 
         /**
-         * Returns the new object as if it were the previous object. The informer then sees no change and queues no
-         * notification, which would keep the complete object in memory.
+         * Stores the object, and returns that same object instead of the previous one. This deliberately makes the
+         * fabric8 informer see no change. Otherwise it would queue a notification, which keeps the complete object in
+         * memory.
          */
         @Override
         public T put(String key, T object) {

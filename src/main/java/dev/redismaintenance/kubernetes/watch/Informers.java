@@ -51,8 +51,8 @@ public final class Informers {
             Executors.newScheduledThreadPool(PARALLEL_LISTS, DaemonThreads.named("informer"));
     private final Map<Scope, RetryingInformer<?>> informers = new LinkedHashMap<>();
     /**
-     * The current version number of each scope. A change removes the number, and the next reader gets a number that was
-     * never used before.
+     * A number for each kind of object and namespace, by which readers detect changes: the same number means that
+     * nothing has changed. A change removes the number, and the next reader gets one that was never used before.
      */
     private final ExpiringMap<Scope, Long> versions = new ExpiringMap<>();
 
@@ -99,7 +99,7 @@ public final class Informers {
     }
 
     /**
-     * What an informer or a version number covers.
+     * The objects of one kind in one namespace. It is the key under which informers and change counters are stored.
      *
      * @param namespace a namespace, the empty string for the whole Kubernetes cluster, or the key that {@link #about}
      *     makes for one pod
@@ -147,7 +147,7 @@ public final class Informers {
         }
     }
 
-    /** Returns false while an opt-in may be missing from the caches, because a watch does not work yet or any more. */
+    /** Returns whether all watches work that are needed to tell which pods of the namespace have opted in. */
     public boolean knowsOptIns(String namespace) {
         return (!informers.containsKey(new Scope(Kind.NAMESPACES, "")) || watching(Kind.NAMESPACES, ""))
                 && watching(Kind.PODS, namespace)
@@ -237,8 +237,8 @@ public final class Informers {
     }
 
     /**
-     * Returns the scope that covers a pod, its NodeMaintenances and its snapshots. A long pod name is shortened,
-     * because the label of a snapshot holds only the start of the name.
+     * Returns the key under which changes of one pod, its NodeMaintenances and its snapshot ConfigMaps are tracked. A
+     * long pod name is shortened, because a ConfigMap names its pod in a label, which holds only the start of the name.
      */
     private static Scope about(String namespace, String pod) {
         return new Scope(Kind.PODS, namespace + "/" + SnapshotMap.podLabel(pod));

@@ -19,9 +19,9 @@ import java.util.stream.Collectors;
 public final class MaintenanceCache {
     private final Map<String, Map<String, NodeMaintenance>> namespaces = new HashMap<>();
     /**
-     * Holds {@code true} for a namespace whose cache is complete, or the token of a list that is under way. Each
-     * namespace is listed once before the cache answers, because the informer reports that it has synced before it has
-     * called its handlers.
+     * Tells for each namespace whether its cache is complete ({@code true}), or holds a token while a list request is
+     * filling it. The informer's own "synced" flag is not enough, because it is set before the informer has delivered
+     * all resources to this cache.
      */
     private final Map<String, Object> complete = new HashMap<>();
     /**
@@ -50,8 +50,8 @@ public final class MaintenanceCache {
         synchronized (this) {
             before.stream().filter(m -> !uids.contains(uid(m))).forEach(this::remove);
             listed.forEach(this::put);
-            // If outdate() was called during the list, the list may lack that change. The token is then gone, and the
-            // namespace stays incomplete.
+            // Marks the namespace as complete, unless outdate() has removed the token during the list request. The list
+            // might then lack a change, so the next read has to list again.
             complete.replace(namespace, attempt, true);
             return cached(namespace);
         }

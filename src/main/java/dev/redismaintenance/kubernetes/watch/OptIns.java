@@ -118,8 +118,8 @@ public final class OptIns {
     }
 
     /**
-     * Returns what the ProtectedCluster has recorded about an earlier StatefulSet of this name that had opted in.
-     * Returns empty if the present StatefulSet sets the annotation itself, to "true" or to "false".
+     * Looks for a deleted StatefulSet of this name that had opted in, and returns its entry in the ProtectedCluster's
+     * status. A recreated StatefulSet inherits that opt-in, unless it sets the annotation itself, to "true" or "false".
      */
     private Optional<ProtectedClusterStatus.Workload> inheritance(String namespace, String set) {
         Optional<StatefulSetFacts> present = sets.get(namespace, set);
@@ -269,8 +269,8 @@ public final class OptIns {
                     .map(StatefulSetFacts::uid);
             return Optional.of(new OptedInWorkload(name, uid, false, connection, own, placement(namespace, name, own)));
         }
-        // An inherited opt-in ends if the old StatefulSet's pods are deleted with it. But once a new StatefulSet is
-        // recorded as having inherited the opt-in, it keeps the opt-in even while it has no pods.
+        // The annotated StatefulSet of this name was deleted. Its opt-in lasts only while some of its pods still run,
+        // or once the ProtectedCluster records that a recreated StatefulSet has inherited the opt-in.
         boolean adopted = set.isPresent() && Boolean.TRUE.equals(earlier.get().inherited());
         return Optional.of(new OptedInWorkload(
                         name,

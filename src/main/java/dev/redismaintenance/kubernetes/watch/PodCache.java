@@ -34,21 +34,27 @@ public final class PodCache {
     private final List<PodChangeListener> histories = new CopyOnWriteArrayList<>();
 
     /**
-     * The pods whose cached state is older than their state in the API server. Each write of a pod stores a new
-     * {@link Lag}, so that a read which began before the write cannot remove the entry.
+     * The pods whose cached state is older than their state in the API server, usually because the operator has just
+     * patched them. Each write stores a new {@link Lag} object, so that a read which began before the write cannot mark
+     * the pod as up to date.
      */
     private final Map<PodName, Lag> lagging = new ConcurrentHashMap<>();
 
     /**
-     * The resourceVersion of each recognised or followed pod. It is not part of {@link Entry}, because a new version
-     * alone must not count as a change of the pod.
+     * The resourceVersion of each cached pod that matters to the operator. It is not part of {@link Entry}, because
+     * listeners would then be notified of every new version, even if no relevant field has changed.
      */
     private final Map<PodName, String> versions = new ConcurrentHashMap<>();
 
     private final ExpiringMap<PodName, Boolean> followedNames = new ExpiringMap<>();
     private final ExpiringMap<Owner, AtomicBoolean> followedControllers = new ExpiringMap<>();
 
-    /** @param server whether the pod is recognised or followed. If not, the pod is cached only for its anti-affinity */
+    /**
+     * What the cache keeps of one pod.
+     *
+     * @param server whether the pod looks like Redis, or a maintenance has asked for it. If not, the pod is cached only
+     *     because its anti-affinity can keep Redis pods off a worker
+     */
     record Entry(
             PodFacts facts,
             boolean recognised,
@@ -66,7 +72,11 @@ public final class PodCache {
         }
     }
 
-    /** @param version the resourceVersion that the cache has to reach; empty if that version is unknown */
+    /**
+     * Marks a pod whose cached state is older than its state in the API server.
+     *
+     * @param version the resourceVersion that the cache has to reach; empty if that version is unknown
+     */
     private record Lag(Optional<String> version, Object identity) {
 
         Lag and(Lag next) {
@@ -78,7 +88,7 @@ public final class PodCache {
 
     private record Owner(String namespace, Reach.Controller controller) {}
 
-    /** Is called when a recognised or followed pod has changed. */
+    /** Is called after a change of a pod that looks like Redis, or that a maintenance has asked for. */
     interface Listener {
         /** @param now empty if the pod is gone */
         void changed(String namespace, String name, Optional<PodFacts> now);
@@ -96,12 +106,12 @@ public final class PodCache {
         histories.add(receiver);
     }
 
-    /** Returns the recognised and the followed pods of all namespaces. */
+    /** Returns the pods that look like Redis or that a maintenance has asked for, by namespace. */
     public Map<String, List<PodFacts>> all() {
         return names(pod -> true).keySet().stream().collect(Collectors.toMap(namespace -> namespace, this::in));
     }
 
-    /** Returns the recognised and the followed pods of the namespace. */
+    /** Returns the pods of the namespace that look like Redis or that a maintenance has asked for. */
     public List<PodFacts> in(String namespace) {
         return cache.in(namespace).values().stream()
                 .filter(Entry::server)
@@ -109,14 +119,14 @@ public final class PodCache {
                 .toList();
     }
 
-    /** Returns the labels of the recognised and the followed pods of the namespace, by name. */
+    /** Returns the labels of the pods that {@link #in} returns, by pod name. */
     public Map<String, Map<String, String>> labels(String namespace) {
         return cache.in(namespace).values().stream()
                 .filter(Entry::server)
                 .collect(Collectors.toMap(entry -> entry.facts().name(), Entry::labels));
     }
 
-    /** Returns the pod if it is recognised or followed. */
+    /** Returns the pod, if it looks like Redis or a maintenance has asked for it. */
     public Optional<PodFacts> get(String namespace, String name) {
         return cache.get(namespace, name).filter(Entry::server).map(Entry::facts);
     }
@@ -131,7 +141,7 @@ public final class PodCache {
                 .orElse(pod.reach().listening().server());
     }
 
-    /** Returns whether the pod's own annotation says false. */
+    /** Returns whether the pod itself has the annotation {@code redis-maintenance.dev/automatic=false}. */
     boolean hasOptedOut(String namespace, PodFacts pod) {
         return cache.get(namespace, pod.name()).filter(Entry::optedOut).isPresent();
     }
@@ -146,7 +156,7 @@ public final class PodCache {
         return cache.names(Entry::atRisk);
     }
 
-    /** Follows the pod of this name: the cache keeps the pod from its next change until its deletion. */
+    /** Makes the cache keep this pod from its next change until its deletion, even if it does not look like Redis. */
     void follow(String namespace, String pod) {
         followedNames.use(new PodName(namespace, pod), () -> true);
     }
@@ -162,9 +172,9 @@ public final class PodCache {
     }
 
     /**
-     * Stops following each name and controller that has no pod and that nobody has asked for since the last call. The
-     * listener is told of this as a change. A maintenance that still waits for such a pod therefore reads the pod
-     * again, which follows it again.
+     * Forgets the pod names and controllers that maintenances once asked for, if they have no pod and nobody has asked
+     * again since the last call. The listener is notified of each. A maintenance that still waits for such a pod then
+     * asks for it again, so the pod is not missed when it appears.
      */
     void expire() {
         followedNames
@@ -191,9 +201,9 @@ public final class PodCache {
     }
 
     /**
-     * Returns the names of the pods whose cached state is known to be outdated. Call this before reading the cache. In
-     * the reverse order, a pod could catch up between the two calls, and the caller would take the outdated state for
-     * current.
+     * Returns the names of the pods whose cached state is known to be outdated. Call this before reading the cache.
+     * Otherwise a caller could read an old pod, the informer could then update it, and this method would report
+     * nothing.
      */
     Set<String> lagging(String namespace) {
         lagging.forEach((pod, lag) -> {
@@ -227,14 +237,14 @@ public final class PodCache {
     }
 
     /**
-     * Adds a pod that was read from the API server, if the pod is still followed. The deletion of a pod ends the
-     * following, so a late response cannot put a deleted pod back into the cache.
+     * Adds a pod that was read directly from the API server, if its name is still registered with {@code follow}. A
+     * deletion removes the name, so a late response cannot put a deleted pod back into the cache.
      */
     void offer(Pod pod) {
         cache.offer(pod, () -> followedNames.keys().contains(PodName.of(pod)));
     }
 
-    /** Returns whether the pod is recognised or followed. */
+    /** Returns whether the pod shows a sign of Redis or of this operator, or a maintenance has asked for it. */
     boolean matters(Pod pod) {
         return RedisPodDetector.recognised(pod) || followed(pod);
     }

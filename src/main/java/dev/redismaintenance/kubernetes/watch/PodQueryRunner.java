@@ -122,8 +122,9 @@ public final class PodQueryRunner {
     }
 
     /**
-     * Makes the cache keep the pods of these controllers. The cache learns of a pod that does not look like a Redis
-     * server only when that pod changes. So the namespace is listed once for a controller that has no recognised pod.
+     * Makes the cache keep the pods of these controllers, even if they do not look like Redis servers. The informer
+     * delivers such a pod again only when it changes. So if the cache has no Redis pod of a controller, the namespace
+     * is listed once to find the existing pods.
      */
     private void followControllers(String namespace, Set<Reach.Controller> controllers, PodCache cache)
             throws KubernetesException {
@@ -170,7 +171,7 @@ public final class PodQueryRunner {
         List<String> valid = names.stream().filter(NAME.asMatchPredicate()).toList();
         List<String> unread =
                 valid.stream().filter(name -> !known.containsKey(name)).toList();
-        // Each pod is followed before it is read, so that the cache misses no change that happens after the read.
+        // The cache is told to keep each pod before the pod is read, so that it misses no change after the read.
         unread.forEach(name -> cache.follow(namespace, name));
         known.putAll(getAll(namespace, unread, cache));
         return valid.stream().collect(Collectors.toMap(name -> name, known::get));

@@ -28,12 +28,14 @@ final class RetryingInformer<T extends HasMetadata> {
     private static final Logger LOG = LoggerFactory.getLogger(RetryingInformer.class);
 
     /**
+     * The intervals with which a failed informer is detected and replaced.
+     *
      * @param firstPause the pause after the first failure. Each further failure doubles the pause
      * @param checkEvery how often the watch is checked
-     * @param reconnection how long the watch may be disconnected before its state shows that. The client reopens each
-     *     watch every few minutes and continues where it was, which is no outage
-     * @param giveUp how long the watch may be disconnected before the informer is replaced. The client would retry a
-     *     watch for ever, even after the permission was withdrawn, and only a new list reveals the cause
+     * @param reconnection how long a disconnected watch is still reported as working. Short gaps are normal, because
+     *     the client reopens each watch every few minutes
+     * @param giveUp how long the watch can be disconnected before the informer is replaced. The client would retry for
+     *     ever, even after the permission was withdrawn, and only a new list request reveals that cause
      */
     record Timing(Duration firstPause, Duration checkEvery, Duration reconnection, Duration giveUp) {
         static final Timing DEFAULT = new Timing(
@@ -43,8 +45,8 @@ final class RetryingInformer<T extends HasMetadata> {
     /** The kinds of failure. The number is the longest pause between attempts, as a multiple of the first pause. */
     private enum Failure {
         /**
-         * The trial list with a limit of one object has failed. It is retried often, because it is cheap and the cache
-         * should recover soon after the API server does.
+         * The request for a single object, which tests access before the informer starts, has failed. It is retried
+         * often, because it is cheap and the cache should recover soon after the API server does.
          */
         UNREACHABLE(4, InformerState.Phase.CONNECTING),
         /** The full list or the watch has failed. It is retried less often, because overload may be the cause. */

@@ -27,8 +27,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class WatchPings {
     /**
-     * A dead connection is closed after at most two intervals. That must be much shorter than one stage in the renewal
-     * of the webhook's certificate (one minute), within which every operator pod has to see the new Secret.
+     * The time between pings. A dead connection is closed after at most two intervals. That must be far below one
+     * minute, which is the time that each operator pod has to see a renewed webhook certificate through its watch of
+     * the Secret.
      */
     public static final Duration INTERVAL = Duration.ofSeconds(10);
 

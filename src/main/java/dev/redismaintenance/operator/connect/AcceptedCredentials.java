@@ -15,8 +15,8 @@ import java.util.function.Predicate;
  */
 final class AcceptedCredentials<T> {
     /**
-     * A server logs each refused login. The new value of a changed Secret is therefore tried first on only one of this
-     * many queries.
+     * After a password has changed in its Secret, a running server usually still expects the old one, and logs each
+     * refused login. So the operator tries the new value first on only one in this many queries.
      */
     static final int RETRY_EVERY = 10;
     /**

@@ -36,7 +36,7 @@ public final class ConnectionDiagnosis {
         }
         Trouble trouble = tried.trouble(e);
         if (e.turnedAway() || (e.kind() == Kind.TlsMismatch && hints.mesh().isPresent())) {
-            // other connection settings would not help
+            // A service mesh is the likely cause, so the message does not suggest other connection settings.
             return new Trouble(trouble.reason(), e.getMessage() + mesh(tried.port(), hints.mesh()));
         }
         if (e.kind() == Kind.TlsMismatch && !tried.hasTls()) {

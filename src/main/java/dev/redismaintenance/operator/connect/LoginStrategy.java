@@ -5,7 +5,7 @@ import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.server.Endpoint;
 import dev.redismaintenance.server.ServerException;
 
-/** Chooses the credentials with which each server is queried during one observation. */
+/** Chooses the credentials for each Redis server while the operator reads the state of a cluster. */
 public interface LoginStrategy {
     /** Uses the login of the connection settings, or none. */
     LoginStrategy CONFIGURED = (pod, server, question) -> question.ask(server);
@@ -22,7 +22,7 @@ public interface LoginStrategy {
      */
     NodeReport ask(PodFacts pod, Endpoint server, Question question) throws ServerException;
 
-    /** Returns the endpoint with the login that {@link #ask} has settled on. */
+    /** Returns the server's endpoint with the credentials that {@link #ask} has chosen for this pod. */
     default Endpoint used(PodFacts pod, Endpoint server) {
         return server;
     }

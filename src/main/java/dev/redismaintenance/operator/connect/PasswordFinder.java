@@ -5,8 +5,8 @@ import dev.redismaintenance.server.ConnectionSettings;
 import java.util.function.LongSupplier;
 
 /**
- * Creates a {@link PodPasswordLogins} for each observation. The observations share only the memory of which login and
- * which certificates each pod has accepted.
+ * Creates a {@link PodPasswordLogins}, which finds the pods' passwords, each time the operator reads the state of a
+ * cluster. Between those reads, it remembers only which login and certificates each pod has accepted.
  */
 public final class PasswordFinder {
     private final Kubernetes kubernetes;

@@ -15,7 +15,8 @@ import java.util.function.Predicate;
  */
 final class PodAddressCheck implements LoginAddressCheck {
     /**
-     * A successful check stays valid for this long, because one observation opens several connections to each server.
+     * How long the operator trusts that the pod still has its IP address. One read of the cluster's state opens several
+     * connections to each server, and they should not each need a new check.
      */
     static final Duration CONFIRMED = Duration.ofSeconds(1);
 
@@ -57,7 +58,7 @@ final class PodAddressCheck implements LoginAddressCheck {
 
     private boolean runsAt(String host) throws KubernetesException {
         Predicate<PodFacts> same = p -> p.uid().equals(pod.uid()) && p.running() && p.at(host);
-        // The cache may be older than the observation, so the API server has to confirm that the pod is gone.
+        // The cache can lag behind. So if it does not show the pod at this address, the API server is asked too.
         return kubernetes.pods(namespace).stream().anyMatch(same)
                 || kubernetes.pod(namespace, pod.name()).filter(same).isPresent();
     }
