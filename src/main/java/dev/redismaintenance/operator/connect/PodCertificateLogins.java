@@ -117,8 +117,9 @@ final class PodCertificateLogins implements LoginStrategy {
     }
 
     /**
-     * Returns the TLS files in the order in which they are tried. A server logs each failed handshake. The files that
-     * last worked therefore come first, and the files of a changed Secret come first only now and then.
+     * Orders the TLS files with which the operator tries to connect to a server. Each failed handshake adds a line to
+     * the server's log, so the files that last worked come first. After the Secret has changed, its new files come
+     * first only now and then, because the server may still use the old ones.
      */
     private List<Tls> inOrder(PodFacts pod, List<Tls> present) {
         Optional<Tls> last = accepted.of(pod)

@@ -16,8 +16,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Reads the logins from the Secrets that the spec of a pod refers to, and explains why no login has worked. An instance
- * is used for one server in one observation.
+ * Finds the Redis users and passwords to try for one server, in the Secrets that its pod refers to. It also explains
+ * why none of them has worked. A new instance is created each time the operator reads the state of a cluster.
  */
 final class PodLoginCandidates {
     /** The number of passwords to try is limited, because each wrong password adds an entry to the server's ACL log. */

@@ -72,8 +72,8 @@ public final class PodPasswordLogins {
     }
 
     /**
-     * Returns whether the login has failed with the passwords that were found in the pod's spec. The message of such an
-     * exception already contains the whole diagnosis.
+     * Returns whether the exception says that no password from the pod's Secrets has worked. Its message then already
+     * explains the failure, so the caller need not add advice.
      */
     public static boolean explains(ServerException e) {
         return e.getCause() instanceof OwnPasswordFailed;
@@ -193,9 +193,9 @@ public final class PodPasswordLogins {
         }
 
         /**
-         * Returns whether the server logs clients in as the user that their certificate names. The server then demands
-         * no password. The operator still tries the passwords, because it presents the server's own certificate, whose
-         * user is meant for replication at most.
+         * Returns whether the server logs a TLS client in without a password, as the Redis user that the client's
+         * certificate names. The operator still tries the passwords. It presents the server's own certificate, and the
+         * user of that certificate is meant for replication at most.
          */
         private static boolean logsInByCertificate(NodeReport report) {
             return report.setting(Setting.TLS_CERTIFICATE_USER)

@@ -32,8 +32,11 @@ public final class PodRoutes implements Routes {
     private final List<KubernetesException> failures = new ArrayList<>();
 
     /**
-     * @param cluster the route of the pod at which the search began
-     * @param settingsSources the pods whose annotations were read to build that route, or an empty list if the settings
+     * Creates the routes for one search of a cluster. A search begins at one pod, and finds the other servers from
+     * there.
+     *
+     * @param cluster the connection settings of that first pod
+     * @param settingsSources the pods whose annotations have provided these settings, or an empty list if the settings
      *     come from the NodeMaintenance
      */
     public PodRoutes(
@@ -61,16 +64,17 @@ public final class PodRoutes implements Routes {
     }
 
     /**
-     * Returns the pod's own settings first, and then the port and TLS of the pod at which the search began. The latter
-     * help if a pod sets its port and TLS in a configuration file, which the operator cannot see. A pod whose spec
-     * enables TLS is never tried in plain text.
+     * Returns the connection settings to try after the first attempt has failed: the pod's own settings, and then those
+     * of the pod through which the operator found the cluster. The latter help if the port and TLS are set in a
+     * configuration file, which the operator cannot see. A pod whose spec enables TLS is never tried in plain text.
      */
     @Override
     public synchronized List<Route> alternatives(PodFacts pod) {
         Route first = of(pod);
         Stream<Route> unborrowed =
                 Stream.of(pod).filter(this::mayNeedOtherSettings).map(p -> complete(ownRoute(p), p));
-        // A pod with hostNetwork has the address of its worker, where another port belongs to another pod.
+        // A pod with hostNetwork shares the IP address of its worker. If its port is known, try no other port, because
+        // a different pod's server could answer there.
         boolean ownPortOnly = pod.reach().ofMachine() && !first.chosen().guessed();
         return Stream.concat(unborrowed, Stream.of(cluster).filter(route -> !ownPortOnly))
                 .filter(route -> route.chosen().port() != first.chosen().port()

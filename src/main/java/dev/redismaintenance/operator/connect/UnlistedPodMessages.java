@@ -25,7 +25,8 @@ public final class UnlistedPodMessages {
     }
 
     /**
-     * Explains the pod when no cluster of the namespace can be read. The connection settings are then the likely cause.
+     * Adds advice on how to exclude a pod whose server cannot be read. This variant is for a namespace in which no
+     * Redis cluster can be read either, so the original advice to check the connection settings is kept.
      */
     public static Trouble alone(Trouble cause, boolean optedIn) {
         return new Trouble(cause.reason(), MessageText.followedBy(cause.message(), adviceToExclude(optedIn)));
@@ -47,8 +48,8 @@ public final class UnlistedPodMessages {
     }
 
     /**
-     * Explains a pod that has both the annotation {@code ignore} and the opt-in to automatic maintenance. The opt-in
-     * wins, because the pod may own slots.
+     * Tells the user that a pod has contradicting annotations: {@code ignore} excludes it, and {@code automatic}
+     * protects it. The operator obeys {@code automatic}, because the pod may own slots.
      */
     public static Trouble optedIn(Trouble cause) {
         return new Trouble(

@@ -11,9 +11,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Runs the webhook's checks, and makes sure that each call gets its answer in time. The API server calls both webhooks
- * of the operator at once, so equal requests share a check that is already running. No result is kept for a later
- * request, because a failover takes less than a second.
+ * Runs the checks that decide whether a pod may stop, and answers the API server before the webhook call times out. The
+ * operator registers two webhooks, so one eviction can arrive twice at once. Such equal requests share one check.
+ * Results are not cached, because a failover can make them wrong within a second.
  */
 public final class AdmissionCheckRunner {
 

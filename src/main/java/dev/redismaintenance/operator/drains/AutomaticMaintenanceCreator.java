@@ -25,8 +25,9 @@ import java.util.stream.Stream;
 record AutomaticMaintenanceCreator(Kubernetes kubernetes, String namespace) {
 
     /**
-     * Creates the maintenance for a drained worker. The drain evicts the pods. The maintenance itself evicts a pod only
-     * if the pod's shard cannot get off the worker in another way.
+     * Creates the NodeMaintenance for a worker that is being drained. Evicting the pods is left to the drain tool, such
+     * as kubectl. The operator evicts a pod itself only if that is the only way to get a copy of its shard onto another
+     * worker.
      */
     void createForWorker(String worker, String why, boolean webhook, boolean deadline) throws KubernetesException {
         NodeMaintenanceSpec spec = new NodeMaintenanceSpec();
@@ -74,11 +75,11 @@ record AutomaticMaintenanceCreator(Kubernetes kubernetes, String namespace) {
     }
 
     /**
-     * Returns the name of the worker or pod, with a suffix if another maintenance has that name.
+     * Chooses the name of a new NodeMaintenance: the name of its worker or pod, with a suffix if that name is taken.
      *
-     * <p>The name of this worker's own automatic maintenance counts as free, unless that maintenance is ending. The API
-     * server then refuses a duplicate. This matters during an upgrade, because an earlier version of the operator
-     * creates these maintenances without the Lease.
+     * <p>If the worker already has an automatic maintenance that is not ending, its name is reused on purpose, so that
+     * the API server rejects the duplicate. Duplicates are possible during an upgrade, because earlier versions of the
+     * operator create maintenances without locking the namespace.
      */
     private String freeName(String wanted) throws KubernetesException {
         Set<String> names = kubernetes.maintenances(namespace).stream()

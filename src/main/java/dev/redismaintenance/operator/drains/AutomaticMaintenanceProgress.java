@@ -51,8 +51,8 @@ record AutomaticMaintenanceProgress(
     }
 
     /**
-     * Stores in the memory of the namespace which workers and pods are asked to stop, and where the pods run now. The
-     * reconciliations of the clusters read it from there.
+     * Remembers which workers and pods a drain or an update wants to stop, and whether each pod has been replaced yet.
+     * The code that reconciles each Redis cluster reads these facts from the {@link DrainMemory}.
      */
     void publish(Map<DrainTarget, Signal> signals, List<MaintenanceRequest> current) {
         List<MaintenanceRequest> automatic =
@@ -66,7 +66,8 @@ record AutomaticMaintenanceProgress(
         signals.forEach((target, signal) -> demands.put(target, new Demand(signal, Duration.ZERO, Duration.ZERO, 0)));
         for (MaintenanceRequest m : current) {
             known().lastTurn().put(m.target(), now);
-            // Reset the count of turns without an eviction once any pod is off the worker, even if other pods remain.
+            // The drain makes progress once any of its pods has left the worker. So forget how many earlier
+            // maintenances of this worker or pod have ended without an eviction.
             if (ofPods(m).stream().anyMatch(own -> where(own) != Pods.HERE)) {
                 known().fruitlessTurns().remove(m.target());
             }
@@ -79,8 +80,8 @@ record AutomaticMaintenanceProgress(
     }
 
     /**
-     * Adds actions that end the maintenances that have to give way to another maintenance of their cluster, as
-     * {@link RequestOrder} decides. A maintenance that already ends in {@code planned} gets no second action.
+     * Returns the planned starts and ends of automatic maintenances, and adds an end for each maintenance that has to
+     * let another one in the same Redis cluster go first. {@link RequestOrder} decides which these are.
      */
     List<DrainAction> withThoseGivingWay(List<DrainAction> planned) {
         Map<String, PodFacts> byName = pods.stream().collect(Collectors.toMap(PodFacts::name, pod -> pod));
@@ -136,8 +137,8 @@ record AutomaticMaintenanceProgress(
     }
 
     /**
-     * Returns whether a worker's maintenance has only two kinds of work left: to move pods back to the worker, and to
-     * restore roles that have to wait for other pods.
+     * Returns whether a worker's maintenance has only cleanup left. Each of its pods has either left the worker and may
+     * be moved back, or has to wait for other pods before it gets its original Redis role back.
      */
     boolean onlyRemembersHomes(MaintenanceRequest m) {
         return !ofPods(m).isEmpty()
@@ -156,8 +157,8 @@ record AutomaticMaintenanceProgress(
     }
 
     /**
-     * Returns the requests for all pods of the maintenance, including the pods of a worker that have no NodeMaintenance
-     * yet.
+     * Returns one maintenance for each affected pod. A worker's maintenance creates a NodeMaintenance for each of its
+     * pods, and the result also includes those that it has yet to create.
      */
     private Stream<MaintenanceRequest> withPending(MaintenanceRequest m) {
         return Stream.concat(ofPods(m).stream(), m.pending(all).stream());
@@ -176,8 +177,8 @@ record AutomaticMaintenanceProgress(
     }
 
     /**
-     * Returns whether the pod had no controller other than a StatefulSet. A snapshot records the controller of its pod
-     * only if that controller is not a StatefulSet.
+     * Returns whether the pod belonged to a StatefulSet or to no controller when its maintenance began. The snapshot,
+     * which records the state at that time, names a controller only if it is of another kind, such as a ReplicaSet.
      */
     private boolean hadNoOtherOwner(String pod) {
         return placements()
@@ -188,7 +189,10 @@ record AutomaticMaintenanceProgress(
         return snapshots.stream().flatMap(snapshot -> snapshot.placement().stream());
     }
 
-    /** Returns whether one of the maintenance's pods has a snapshot. */
+    /**
+     * Returns whether the operator has begun to work on a pod of this maintenance. A snapshot of the pod's roles and
+     * slots is evidence of that.
+     */
     boolean hasBegun(MaintenanceRequest m) {
         return ofPods(m).stream()
                 .anyMatch(own -> own.hasBegun() || snapshots.stream().anyMatch(s -> s.isFor(own.uid())));
@@ -211,8 +215,8 @@ record AutomaticMaintenanceProgress(
     }
 
     /**
-     * Returns where the pod of a single-pod maintenance is. A replacement pod that never becomes ready blocks no other
-     * maintenance for long, because the safety checks of the next maintenance count it as down.
+     * Returns whether the pod of a single-pod maintenance is still the original ({@code HERE}), has a working
+     * replacement ({@code ELSEWHERE}), or has none yet ({@code UNPLACED}).
      */
     private Pods whereOne(MaintenanceRequest m) {
         Optional<PodFacts> pod = podOf(m);
@@ -249,8 +253,8 @@ record AutomaticMaintenanceProgress(
     }
 
     /**
-     * Returns whether the operator need not wait for the pod any longer. That is the case if the pod is ready, or if it
-     * was already down when its maintenance began, because it may then never become ready.
+     * Returns whether the operator can stop waiting for a replacement pod. It normally waits until the pod is ready. It
+     * does not wait if the server was already down before the maintenance, because such a pod may never become ready.
      */
     private boolean arrived(PodFacts pod) {
         return pod.ready()
@@ -273,8 +277,8 @@ record AutomaticMaintenanceProgress(
     }
 
     /**
-     * Returns for how long the maintenance has had no work under way. If a pod has to move to another worker first, the
-     * maintenance counts as working until that pod is evicted, unless the maintenance is stalled.
+     * Returns for how long the operator has had nothing to do for any pod of the maintenance. The result is zero while
+     * a pod still has to be moved to another worker, unless the maintenance is stalled and needs a person.
      */
     private Duration quiet(MaintenanceRequest m) {
         boolean rests = ofPods(m).stream()
@@ -288,7 +292,12 @@ record AutomaticMaintenanceProgress(
                 rests && (!moves || m.stage().stalled()) && ofPods(m).stream().anyMatch(MaintenanceRequest::hasBegun));
     }
 
-    /** Returns for how long a fact has held for this maintenance, and zero if it does not hold. */
+    /**
+     * Returns for how long a condition has been true for this maintenance, or zero if it is false now.
+     *
+     * @param since when the condition became true, by the UID of the maintenance. This method updates the map
+     * @param holds whether the condition is true now
+     */
     private Duration lasts(Map<String, Instant> since, MaintenanceRequest m, boolean holds) {
         if (!holds) {
             since.remove(m.uid());

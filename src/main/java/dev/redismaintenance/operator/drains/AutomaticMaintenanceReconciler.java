@@ -102,15 +102,17 @@ public final class AutomaticMaintenanceReconciler {
     }
 
     /**
-     * Takes note of the present state of all workers. Each check calls this once, before it reconciles the namespaces.
+     * Records which workers are cordoned or marked for removal, and forgets drains that are long over. The periodic
+     * check for drains calls this once, before it reconciles the namespaces.
      */
     public void see(List<WorkerDrainState> machines) {
         Set<String> leaving = signals.see(machines);
         waiting.clear();
         for (NamespaceMemory namespace : memory.all()) {
             DrainMemory known = namespace.drains();
-            // Keep the time of a worker's last maintenance while the worker has the note that a person has deleted that
-            // maintenance. The entry makes sure that the namespace is still checked, so that the note is removed later.
+            // When a person deletes an automatic maintenance, the operator notes that on the worker. Keep the worker's
+            // entry while that note exists. Without any entry the namespace would no longer be checked, and the note
+            // would never be removed.
             known.lastTurn()
                     .keySet()
                     .removeIf(target -> !isRecent(known.lastTurn().get(target))
@@ -123,8 +125,9 @@ public final class AutomaticMaintenanceReconciler {
     }
 
     /**
-     * Returns whether the time of the last maintenance is still needed. It is needed while an eviction from before that
-     * time can still count, and while a drain tool that has given up may try again.
+     * Returns whether an automatic maintenance ran so recently that its time must be remembered. A refused eviction
+     * stays recorded on its pod for {@code requestFor}. The time tells such an old eviction from a new attempt to
+     * drain.
      */
     private boolean isRecent(Instant turn) {
         return settings.webhook()
@@ -153,8 +156,8 @@ public final class AutomaticMaintenanceReconciler {
         }
         if (next(namespace, asking, machines).isEmpty()) {
             namespace.drains().setObstacle(Optional.empty());
-            // Give the Lease up only now. It was kept after the last action, so that the process that created a
-            // maintenance also began to work on it.
+            // No maintenance has to start or end, so release the Lease that locks the namespace for this operator pod.
+            // It was kept until now, so that the operator pod that created a maintenance also began to work on it.
             namespace.lease().leave(NamespaceLease.DRAINS);
             return;
         }
@@ -182,10 +185,11 @@ public final class AutomaticMaintenanceReconciler {
     }
 
     /**
-     * Makes the StatefulSet controller repeat the updates that the webhook has refused ({@link HeldUpdateRetrier}). This
-     * needs no Lease, because it only writes the annotation that the webhook also writes without the Lease.
+     * Makes the StatefulSet controller retry the rolling updates that the webhook has refused
+     * ({@link HeldUpdateRetrier}). Any operator pod may do this without locking the namespace, because it only rewrites
+     * a pod annotation that every operator pod's webhook writes too.
      *
-     * @param requested the pods with a recorded request to stop, whether or not they have opted in
+     * @param requested the pods that someone has tried to stop, whether or not the operator still protects them
      */
     public void remindUpdates(String name, Asking asking, List<PodFacts> requested) throws KubernetesException {
         DrainMemory known = memory.of(name).drains();
@@ -223,7 +227,7 @@ public final class AutomaticMaintenanceReconciler {
             return;
         }
         try {
-            // another operator pod may have acted since the lists were cached
+            // Bypass the cache, because another operator pod may have just started or ended a maintenance.
             kubernetes.refresh(name);
             if (!held) {
                 kubernetes.refreshMaintenances(name);
@@ -368,8 +372,8 @@ public final class AutomaticMaintenanceReconciler {
     }
 
     /**
-     * Takes all actions, and throws the first failure only afterwards. A failed action must not block the next action,
-     * which may be for another cluster.
+     * Starts and ends automatic maintenances as planned. If one of these writes fails, the others are still tried,
+     * because they may concern other Redis clusters. The first failure is thrown at the end.
      */
     private void act(NamespaceMemory known, List<DrainAction> actions) throws KubernetesException {
         DrainActionRunner runner = new DrainActionRunner(

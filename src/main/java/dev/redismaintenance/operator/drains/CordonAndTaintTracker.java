@@ -62,9 +62,10 @@ final class CordonAndTaintTracker {
     }
 
     /**
-     * Returns whether the cordon counts as a drain for this namespace. A cordon that the operator has not set counts,
-     * and so does a cordon for a manual maintenance in another namespace. A cordon for an automatic maintenance does
-     * not count, or the maintenances of two namespaces would keep each other alive.
+     * Returns whether the worker's cordon should start an automatic maintenance in this namespace. It should if someone
+     * else has cordoned the worker, or if the operator has done so for a manual maintenance in another namespace.
+     * Cordons for automatic maintenances are ignored, or those of two namespaces would keep each other running for
+     * ever.
      */
     private boolean cordonedByOthers(WorkerDrainState m, String namespace) throws KubernetesException {
         if (m.holders().isEmpty()) {
@@ -86,8 +87,8 @@ final class CordonAndTaintTracker {
                     .anyMatch(m -> !AutomaticMaintenance.is(m));
         } catch (KubernetesException e) {
             e.unlessForbidden();
-            // This operator may not read that namespace, so another installation serves it. Its cordon counts as a
-            // drain.
+            // This operator is forbidden to read the namespace whose maintenance has cordoned the worker, so another
+            // installation has set the cordon. Treat it like any other drain.
             return true;
         }
     }

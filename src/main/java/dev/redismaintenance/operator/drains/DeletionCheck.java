@@ -30,8 +30,8 @@ import org.slf4j.LoggerFactory;
  * Checks once whether a deletion, a resize or a scale-down of a pod may proceed. If a failover is needed first, it
  * creates the NodeMaintenance for that failover.
  *
- * <p>The check keeps no state in memory. Any operator pod can therefore continue with a request, and the time limit
- * also holds if the API server calls the webhook again after a conflict.
+ * <p>The check keeps no state in memory. Any operator pod can therefore continue with a request, and the limit on the
+ * delay does not restart if the API server calls the webhook again after a conflict.
  */
 public record DeletionCheck(
         ProtectedPods pods,
@@ -41,8 +41,8 @@ public record DeletionCheck(
         Clock clock) {
 
     /**
-     * The longest wait for a failover. Together with the last check, a deletion is delayed for less than the ten
-     * seconds that the manual promises.
+     * The longest time that the webhook delays a pod's deletion for a failover. It leaves time for one last check
+     * within the ten seconds that the README promises.
      */
     public static final Duration LONGEST_WAIT = Duration.ofSeconds(7);
 
@@ -104,7 +104,8 @@ public record DeletionCheck(
                         .name()
                         .map(request.restarted()::contains)
                         .orElse(true);
-        // A server that is down still counts in a scale-down, because the scale-down can destroy its files.
+        // A crashed server normally needs no protection. A scale-down is the exception, because it can destroy the data
+        // that the server has saved to disk.
         boolean hasData = !pod.containerIsDown()
                 || (request.kind() == Disruption.Kind.CONTROLLER_DELETION && pod.running() && pod.mayHaveStoredData());
         return restarts
@@ -196,9 +197,9 @@ public record DeletionCheck(
     }
 
     /**
-     * Answers a scale-down that would lose something, and explains the answer in an event. The event is needed, because
-     * the StatefulSet controller shows no warning of a webhook, and its own events soon name outdated causes
-     * ({@link HeldUpdateRetrier}).
+     * Refuses a scale-down that removes the last copy of a shard, or only warns if a volume keeps the keys. Both
+     * answers are also published as events, or the user would not see them: the StatefulSet controller drops the
+     * warnings of webhooks, and its own events are rate-limited ({@link HeldUpdateRetrier}).
      */
     private AdmissionResponse answer(Disruption request, PodFacts pod, ScaleDownLoss loss) {
         if (!loss.forGood()) {
@@ -235,8 +236,8 @@ public record DeletionCheck(
     }
 
     /**
-     * Refuses a scale-down, and records the request on the pod. Each change of the pod makes the StatefulSet controller
-     * ask again.
+     * Refuses a scale-down, and records the attempt in an annotation of the pod. That write also makes the StatefulSet
+     * controller retry the deletion, because it reacts to every change of its pods.
      */
     private AdmissionResponse refusal(Disruption request, String cause) {
         pods.find(request.namespace(), request.pod())

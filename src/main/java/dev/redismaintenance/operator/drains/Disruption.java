@@ -34,8 +34,8 @@ public record Disruption(
         RESIZE;
 
         /**
-         * Returns whether the request may be delayed but never refused. Programs that delete pods do not expect a
-         * refusal.
+         * Returns whether the webhook only delays this kind of request, and always allows it in the end. Programs that
+         * delete pods do not expect a refusal.
          */
         public boolean isOnlyDelayed() {
             return this == DELETION || this == RESIZE;

@@ -41,8 +41,8 @@ record DrainActionRunner(Kubernetes kubernetes, String namespace, boolean webhoo
             maintenances.createForWorker(name, begin.why(), webhook, begin.deadline());
             return;
         }
-        // Read the pod again, because a drain may have asked for it since it was cached. A maintenance for a single pod
-        // must not be labelled as a drain, because nothing would ever end it.
+        // Read the pod again, because a drain of its whole worker may have tried to evict it since it was cached.
+        // Create no maintenance for the single pod in that case: one that is labelled as a drain would never be ended.
         Optional<PodFacts> pod = pod(name);
         Optional<StopRequest.Kind> kind = pod.flatMap(found -> found.leave().request())
                 .map(StopRequest::kind)

@@ -14,7 +14,8 @@ public record DrainSettings(Set<Trigger> triggers, Duration cordonFor, Optional<
     /**
      * The settings for namespaces in which the webhook receives the evictions and updates.
      *
-     * @param requestFor how long a refused eviction still counts as a request if nobody repeats it
+     * @param requestFor how long after a refused eviction the operator assumes that the drain still wants to stop the
+     *     pod
      * @param exempt the namespaces whose requests the API server does not send to the webhook
      */
     public record Webhook(Duration requestFor, Set<String> exempt) {}

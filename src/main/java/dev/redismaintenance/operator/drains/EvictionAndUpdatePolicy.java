@@ -16,9 +16,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers the webhook for evictions and rolling updates. The cache is enough to hold a pod that has opted in, and to
- * let any other pod stop. A pod that has opted in may stop only on fresh evidence: the pod is read from the API server,
- * and the Redis servers confirm its release. The request is refused if that check takes too long.
+ * Decides for the webhook whether an eviction or a rolling update may stop a pod. Cached data is enough to refuse, and
+ * to allow the stop of a pod that the operator does not protect. Before a protected pod may stop, the pod is read from
+ * the API server, and the Redis servers must confirm that the cluster can do without it. If that takes too long, the
+ * request is refused.
  */
 public record EvictionAndUpdatePolicy(
         ProtectedPods pods,
@@ -88,18 +89,20 @@ public record EvictionAndUpdatePolicy(
     }
 
     /**
-     * Has the servers confirm the release, records the allowed eviction on the pod, and then reads the
-     * {@code drainable} label once more. A maintenance that ends does the reverse: it first removes the label, and then
-     * looks for a recorded eviction. So either the eviction is refused, or the node takes over no data while the
-     * eviction may be under way.
+     * Runs the last check for a pod that is labelled {@code drainable}: the Redis servers must confirm that it may
+     * stop.
+     *
+     * <p>Its maintenance could end at the same moment, and make the pod a primary again just as it is evicted. So this
+     * method first records the eviction on the pod, and then reads the label again. An ending maintenance first removes
+     * the label, and then looks for that record. At least one of the two sees the write of the other, and holds back.
      */
     private AdmissionResponse confirmed(Disruption disruption, PodFacts pod, Instant deadline)
             throws KubernetesException {
         String namespace = disruption.namespace();
         StopRequest.Kind kind = kind(disruption, pod);
         boolean evicts = disruption.kind() == Disruption.Kind.EVICTION && !disruption.dryRun();
-        // Renew the recorded request. A PodDisruptionBudget may still refuse to evict the released pod, and the request
-        // must not expire meanwhile.
+        // Renew the pod's annotation that says that a drain wants to evict it. A PodDisruptionBudget may still refuse
+        // the eviction, and the maintenance could end if the annotation expired meanwhile.
         if (evicts && pod.leave().request().isPresent()) {
             requests.record(namespace, pod, kind);
         }
@@ -186,8 +189,9 @@ public record EvictionAndUpdatePolicy(
     }
 
     /**
-     * Answers a dry run for a pod that would be held. kubectl repeats a refused dry run of an eviction for ever, so the
-     * dry run is refused only if the real drain would never end either.
+     * Answers a dry run of a request that the webhook would refuse for now. {@code kubectl drain --dry-run=server}
+     * retries a refused eviction for ever. Such an eviction therefore only gets a warning, unless a real drain would be
+     * stuck too.
      */
     private AdmissionResponse forecast(Disruption disruption, PodFacts pod) {
         String waits = "pod " + pod.name() + " would have to wait for the operator. A dry run starts no maintenance";

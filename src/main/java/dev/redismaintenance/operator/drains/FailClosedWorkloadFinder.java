@@ -81,8 +81,9 @@ public record FailClosedWorkloadFinder(
     }
 
     /**
-     * Reads the namespace from the API server, the pods before the maintenances. A recorded request disappears with its
-     * pod while the maintenance goes on, so the other order could miss both.
+     * Reads from the API server which pods of the namespace are about to stop or are in maintenance. The pods must be
+     * read first. In the other order, a maintenance could be created and its pod be deleted between the two reads, and
+     * neither read would show that the workload needs protection.
      */
     private FailClosedMode.Namespace read(String namespace, Set<Workload> present) throws KubernetesException {
         Set<String> sets = fresh.statefulSets(namespace);
@@ -113,9 +114,9 @@ public record FailClosedWorkloadFinder(
     }
 
     /**
-     * Returns the maintenances of pods that have begun and not ended. A maintenance that has not begun is included only
-     * if its workload already fails closed. The workload then stays protected when the pod disappears together with its
-     * recorded request.
+     * Returns the running maintenances of pods. Their workloads fail closed: the pods cannot be stopped while the
+     * webhook is down. A maintenance that has yet to begin is included if its workload already fails closed, so that
+     * the protection does not end early when its pod is deleted.
      */
     private static List<MaintenanceRequest> running(List<NodeMaintenance> maintenances, Set<Workload> present) {
         return MaintenanceRequest.of(maintenances).stream()

@@ -26,8 +26,8 @@ public interface FailClosedWorkloads {
     Set<Workload> urgent();
 
     /**
-     * Returns all workloads that have to fail closed. A workload in {@code present} is dropped only after a read from
-     * the API server has confirmed that it no longer has to.
+     * Returns all workloads whose pods must not be stopped while the webhook is down. A workload from the last result,
+     * {@code present}, is dropped only after a read from the API server has confirmed that it no longer needs this.
      */
     Set<Workload> next(Set<Workload> present);
 }

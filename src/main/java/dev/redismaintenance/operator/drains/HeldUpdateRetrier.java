@@ -29,7 +29,10 @@ record HeldUpdateRetrier(Kubernetes kubernetes, String namespace, Instant now) {
     /** An unchanged cause gets a new event after this time, so that the cause appears among the latest events again. */
     private static final Duration SAME_EVENT = Duration.ofMinutes(10);
 
-    /** Removes the requests of pods that are no longer protected, which lets their update continue at once. */
+    /**
+     * Removes the annotation about a refused request from pods that the operator no longer protects. The change makes
+     * the StatefulSet controller retry its update at once.
+     */
     void withdraw(List<PodFacts> unprotected) throws KubernetesException {
         for (PodFacts pod : unprotected) {
             if (pod.leave().request().isPresent()) {
@@ -39,8 +42,8 @@ record HeldUpdateRetrier(Kubernetes kubernetes, String namespace, Instant now) {
     }
 
     /**
-     * Rewrites the recorded request on each pod for which the controller has not asked lately. The change of the pod
-     * makes the controller ask again, so the update also continues if the webhook has been removed.
+     * Makes the StatefulSet controller retry each refused update that it has not retried lately, by rewriting an
+     * annotation of the pod. The update thus also continues if the webhook has been removed.
      *
      * @param causes what each pod waits for, by the name of the pod
      */

@@ -51,8 +51,8 @@ record PausedDrains(StopRequests requests, AutomaticMaintenanceProgress running)
     }
 
     /**
-     * Returns whether the maintenance has to move a pod to another worker first. Such a maintenance is not kept,
-     * because the operator would evict the pod, and the scheduler could put it back on the same worker.
+     * Returns whether the operator itself would have to evict a pod to move it to another worker. Such a maintenance
+     * ends when the drain pauses, because the scheduler could put the evicted pod back on the same worker.
      */
     private boolean movesPod(MaintenanceRequest m) {
         return m.parts(running.all()).stream().anyMatch(own -> own.scope() == MaintenanceScope.MOVE);

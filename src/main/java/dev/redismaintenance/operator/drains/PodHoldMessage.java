@@ -20,7 +20,10 @@ import java.util.Set;
  */
 final class PodHoldMessage {
 
-    /** These waits end by themselves only while all servers run. */
+    /**
+     * These reasons normally mean a short wait. If a server of the cluster has crashed, the wait may never end, so the
+     * message has to give the details.
+     */
     private static final Set<Reason> WAITS_FOR_SERVERS =
             Set.of(Reason.WaitingForReplica, Reason.WaitingForTurn, Reason.WaitingForPod);
 
@@ -40,7 +43,8 @@ final class PodHoldMessage {
             return starting(maintenance.getMetadata().getNamespace());
         }
         String message = ready.get().getMessage();
-        // A worker reports the cause of only one of its pods.
+        // The status of a worker's maintenance describes only one of its pods. Find out whether that is a different
+        // pod.
         Optional<String> otherPod = PodText.subject(message)
                 .filter(subject -> maintenance.getSpec().getPodName() == null && !subject.equals(pod));
         return normalWait(maintenance, serverDown)
@@ -77,7 +81,10 @@ final class PodHoldMessage {
                 + maintenance.getMetadata().getNamespace();
     }
 
-    /** Returns empty for a reason that shows a failure, or that needs the decision of a person. */
+    /**
+     * Returns a short text for a wait that ends by itself. Returns empty if the reason shows a failure, or needs the
+     * decision of a person.
+     */
     private static Optional<String> normalWait(Reason reason) {
         return Optional.ofNullable(
                 switch (reason) {

@@ -46,10 +46,10 @@ final class StopRequestPlanner {
     private final List<MaintenanceRequest> paused;
 
     /**
-     * Selects the requests that still count, and the automatic maintenances that belong to them.
+     * Collects the refused evictions and updates that have not expired, and the existing automatic maintenances.
      *
-     * @param removals the workers that are marked for removal, each with the reason. Their maintenances start without a
-     *     request
+     * @param removals the workers that are about to be removed, for example by an autoscaler, each with the reason.
+     *     Their maintenances start without waiting for an eviction
      * @param deadlines the workers whose pods have only minutes before the worker is removed
      */
     StopRequestPlanner(
@@ -103,8 +103,9 @@ final class StopRequestPlanner {
     }
 
     /**
-     * Returns the actions that end the maintenance for a deletion, a resize or a scale-down. This maintenance is
-     * planned separately, because it does not wait for its turn, and does not serve other requests for its pod.
+     * Plans the end of a maintenance that was created only to fail over before a deletion, a resize or a scale-down.
+     * The result is empty while that maintenance is still needed. It is planned separately from drains and updates,
+     * because it does not queue behind them, and does not serve them.
      */
     private List<DrainAction> endOfDeletion(MaintenanceRequest m) {
         PendingDeletion.Phase phase = m.deletion().orElseThrow().phase(running.podOf(m), requests.now());
@@ -132,8 +133,9 @@ final class StopRequestPlanner {
     }
 
     /**
-     * Returns whether a maintenance continues although no request for it is recorded now. That is needed, because a
-     * recorded request disappears with its pod.
+     * Returns whether an automatic maintenance goes on although no pod shows a refused eviction or update now. The
+     * webhook records those in annotations of the pods, so the records vanish when the pods are deleted, before the
+     * maintenance is over.
      */
     private boolean continues(MaintenanceRequest m) {
         boolean left = running.where(m) != Pods.HERE;
@@ -152,18 +154,24 @@ final class StopRequestPlanner {
     }
 
     /**
-     * Returns whether the operator has started to work on the maintenance of a worker. Only a request may start a
-     * maintenance. A NodeMaintenance that was restored from a backup has no request, even if its worker is cordoned.
+     * Returns whether the operator has started to work on the maintenance of a worker. A cordon may keep a started
+     * maintenance going, but must not start one. Otherwise a NodeMaintenance that was restored from a backup would
+     * cause failovers although nobody drains the worker.
      */
     private static boolean hasStarted(MaintenanceRequest worker, List<MaintenanceRequest> all) {
         return worker.hasStarted() || !worker.parts(all).isEmpty();
     }
 
     /**
-     * Returns false for an ending maintenance that must not keep a new maintenance of the same pod or worker from
-     * starting. A pod needs a new maintenance if it is asked to stop again, as in a rollback. The new maintenance then
-     * takes over the snapshot. A worker can get a new maintenance if its last maintenance cannot end, because the cause
-     * may be in another cluster. It can also get one if its last maintenance only waits to move pods back to it.
+     * Returns whether this maintenance keeps a new one for the same pod or worker from starting. One that is ending
+     * does not always do so:
+     *
+     * <ul>
+     * <li>A pod can be asked to stop again, as in the rollback of an update. Its new maintenance then restores the
+     *     original roles.</li>
+     * <li>A worker can be drained again while its old maintenance is stuck in the restore, or only waits to move pods
+     *     back to the worker.</li>
+     * </ul>
      */
     private boolean isCurrent(MaintenanceRequest m) {
         MaintenanceStage stage = m.stage();
@@ -188,8 +196,8 @@ final class StopRequestPlanner {
 
     private DrainPlanner.Leaving leaving(DrainTarget target) {
         Optional<Instant> lastTurn = Optional.ofNullable(known.lastTurn().get(target));
-        // An eviction from before the last maintenance does not start a new maintenance. Otherwise a cancelled drain
-        // would cause one failover after another until its request expires.
+        // Ignore an eviction that was refused before the last maintenance ended. Otherwise the record that a cancelled
+        // drain leaves on the pod would start one maintenance after another, each with a failover, until it expires.
         Optional<Asked> waiting = askedOf(target)
                 .filter(one -> !one.pod().leave().drainable())
                 .filter(one -> one.kind() == StopRequest.Kind.Update
@@ -284,8 +292,8 @@ final class StopRequestPlanner {
     }
 
     /**
-     * Returns the stalled or slow maintenance behind which the pod's maintenance is queued. Only the status of that
-     * maintenance says what would end the wait.
+     * Finds the stalled or slow maintenance in the same Redis cluster that keeps this pod's maintenance from starting.
+     * The message for the user points to that maintenance, because only its status says what would end the wait.
      */
     private Optional<MaintenanceRequest> awaited(MaintenanceRequest m, PodFacts pod) {
         Set<ClusterId> own = running.clustersOf(new DrainTarget.Pod(pod.name()));
@@ -300,17 +308,17 @@ final class StopRequestPlanner {
     }
 
     /**
-     * Returns whether the maintenance waits for a replica to get in sync. Such a maintenance is the more likely cause
-     * of a wait, because it keeps its turn. Any other stalled maintenance may block nobody, and its pod may only count
-     * as down.
+     * Returns whether the maintenance waits for a replica to get in sync. Other maintenances of the cluster queue
+     * behind such a maintenance, so it explains their wait better than one that is stalled for another reason.
      */
     private static boolean awaitsReplica(MaintenanceRequest m) {
         return m.stage() == MaintenanceStage.COPYING || m.isStalledBy(Reason.WaitingForReplica);
     }
 
     /**
-     * Returns the pod's own maintenance if that is still waiting, and otherwise {@code m}. The status of a worker's
-     * maintenance quotes only one of its pods, which may belong to another cluster.
+     * Chooses the maintenance whose status best explains why the pod cannot stop yet. That is the pod's own maintenance
+     * while it is still at work, and otherwise {@code m}. A worker's status describes only one of its pods, which may
+     * belong to another Redis cluster.
      */
     private MaintenanceRequest mostTelling(MaintenanceRequest m, PodFacts pod) {
         return m.parts(all).stream()

@@ -16,8 +16,9 @@ import java.util.stream.Collectors;
  */
 public record PlacementRiskLabeler(Kubernetes kubernetes, String namespace) {
     /**
-     * Only the pods of this many risks are labelled. A few labels are enough to name the workers, and to keep the
-     * warning while pods are recreated one by one.
+     * Limits the number of risks whose pods are labelled. A risk is one reason why the cluster would not survive the
+     * failure of a worker. A few labels are enough to name the workers, and to keep the warning while pods are
+     * recreated one by one.
      */
     private static final int MOST_RISKS = 10;
 
@@ -34,7 +35,10 @@ public record PlacementRiskLabeler(Kubernetes kubernetes, String namespace) {
         }
     }
 
-    /** Labels the pods of these risks, and no other pod of the cluster. */
+    /**
+     * Sets the {@code placement-at-risk} label on the pods that the risks name, and removes it from the cluster's other
+     * pods.
+     */
     public void label(ClusterView view, List<WorkerLoss.Risk> risks) throws KubernetesException {
         Set<String> labelled = labelledIn(view);
         Set<String> wanted = risks.stream()

@@ -98,12 +98,12 @@ public final class ReadyConditionMonitor {
     }
 
     /**
-     * Returns the long interval between full passes if the cheap check is enough in between. Returns empty if the
-     * caller has to keep its usual, shorter interval.
+     * Returns how long the next full reconciliation can wait, given that this class checks for changes every second.
+     * Returns empty if these checks could miss a change, so that the caller keeps its usual, shorter interval.
      */
     public Optional<Duration> rest(String namespace, Scope scope) {
-        // A scope without pods stands for a worker, or for a cluster with an unreachable server. Only a full pass shows
-        // that the worker has a new pod, or that the server is back.
+        // The set of pods is empty for the maintenance of a worker, and for a cluster with an unreachable server. Both
+        // need frequent full reconciliations, to notice that the worker has a new pod, or that the server is back.
         return kubernetes
                 .version(namespace)
                 .filter(known -> !scope.pods().isEmpty())

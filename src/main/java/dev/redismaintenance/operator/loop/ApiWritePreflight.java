@@ -27,8 +27,8 @@ record ApiWritePreflight(Kubernetes kubernetes) {
     private static final Logger LOG = LoggerFactory.getLogger(ApiWritePreflight.class);
 
     /**
-     * Returns the plan unchanged, or with a refusal if a needed write would fail. The pods of a drain are not checked,
-     * because the maintenance of their worker has already tested the writes.
+     * Tests with dry runs whether the API server accepts the writes that a pod's maintenance needs. Returns the plan
+     * unchanged if it does, and otherwise a refusal. For the pods of a drain, {@link #ofWorker} has already done this.
      */
     PodPlan ofPod(MaintenanceInPass r, PodPlan plan) throws KubernetesException {
         boolean begins = plan.decision() instanceof Decision.Act act && act.step() instanceof Step.TakeSnapshot;
@@ -41,8 +41,8 @@ record ApiWritePreflight(Kubernetes kubernetes) {
     }
 
     /**
-     * Returns the decision unchanged, or a refusal if a needed write would fail. The worker's maintenance tests the
-     * writes only before its first pod begins. Later, {@link #ofPod} tests them.
+     * Tests with dry runs whether the API server accepts the writes that a worker's maintenance needs. Returns the
+     * decision unchanged if it does, and otherwise a refusal. The test runs only before work on the first pod begins.
      */
     Decision ofWorker(MaintenanceInPass r, WorkerObservation seen, Decision decided) throws KubernetesException {
         boolean begins = decided instanceof Decision.Act act
@@ -53,8 +53,7 @@ record ApiWritePreflight(Kubernetes kubernetes) {
             return decided;
         }
         RequiredApiWrites needed = RequiredApiWrites.ofMachine(r.resource(), seen, r.now());
-        // For a drain, test only one write of each kind. The drain has to wait for these calls, and its maintenance may
-        // begin for only some of the pods.
+        // For a drain, test only one write of each kind, because each test is an API call that delays the drain.
         return checked(r, r.request().requestedBy().isPresent() ? needed.sample() : needed, decided);
     }
 

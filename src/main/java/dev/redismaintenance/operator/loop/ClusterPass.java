@@ -81,8 +81,8 @@ record ClusterPass(
     }
 
     /**
-     * Releases all pods that may stop before it writes any status or event. Statuses and events take five writes for
-     * each pod, and a drain has to wait until its last pod is released.
+     * Carries out the plans, and first labels all pods that may stop as {@code drainable}. Statuses and events come
+     * afterwards, because they take five API writes for each pod, and the drain would have to wait for them.
      */
     private void carryOut(
             List<PodPlan> plans, Map<String, MaintenanceInPass> byRequest, PodEvictor evictor, PassResult result) {

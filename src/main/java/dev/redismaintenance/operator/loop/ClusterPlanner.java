@@ -90,8 +90,9 @@ final class ClusterPlanner {
     }
 
     /**
-     * Removes the maintenances that end earlier in this pass from the situation. The last maintenance to end is
-     * responsible for the placement of the cluster, so it must know that it is the last.
+     * Hides from a pod's decision the other maintenances that are already planned to end. The last maintenance of a
+     * cluster to end checks how primaries and replicas are spread over the workers. If two ended together and saw each
+     * other, neither would do so.
      */
     private static PodDecisionInput withoutEndingPeers(List<PodPlan> ahead, PodDecisionInput wish) {
         Set<String> ended =
@@ -110,8 +111,8 @@ final class ClusterPlanner {
     }
 
     /**
-     * Returns whether the release of a pod has to wait for a failover in this pass. The pods of a worker are released
-     * together, because their statuses would otherwise change with each failover.
+     * Returns whether a pod that could be allowed to stop has to wait, because a failover is planned for another pod.
+     * The pods of a worker are allowed to stop together, or each failover would change their statuses again.
      */
     private static boolean awaitsFailover(PodPlan plan, List<PodPlan> all) {
         return plan.decision().reason() == Reason.InMaintenance

@@ -25,8 +25,8 @@ import java.util.stream.Collectors;
  */
 record ClusterReportLoop(Kubernetes kubernetes, ClusterOverview overview, Clock clock) {
     /**
-     * {@code kubectl rladmin} waits for the next report when the report lags behind the pods. docs/rladmin.md names
-     * this interval.
+     * How often the report is renewed. {@code kubectl rladmin} waits for the next report if the last one is outdated.
+     * Update docs/rladmin.md when this value changes.
      */
     private static final Duration INTERVAL = Duration.ofSeconds(3);
 
@@ -43,8 +43,8 @@ record ClusterReportLoop(Kubernetes kubernetes, ClusterOverview overview, Clock 
         String seed = resource.getSpec().getPodName();
         ClusterReport report = new ClusterReport(resource, TimeText.of(clock.instant()));
         try {
-            // Read the maintenances before the servers. A node that the report shows as released then also has the role
-            // that it got in the handover.
+            // Read which pods may stop before asking the servers for their roles. In the other order, a failover in
+            // between would make the report show a primary that may stop.
             Set<String> released = released(namespace);
             // Also ask the pods whose names differ only in the ordinal, because the named pod may be down.
             ClusterOverview.Seen seen = overview.look(

@@ -113,10 +113,10 @@ public final class DrainPreview {
     }
 
     /**
-     * Returns the forecast for a stalled drain that still completes by itself, or empty if the drain stays stalled. A
-     * stalled drain still evicts the pods that have nothing to hand over ({@link PodsWithoutMaintenance}). An empty node among
-     * these pods can serve as a spare once it runs on another worker. The webhook does not hold a pod that has never
-     * started.
+     * Predicts whether a drain completes although the maintenance of its worker cannot start. Returns empty if the
+     * drain would be stuck. The operator still lets pods stop that have nothing to hand over
+     * ({@link PodsWithoutMaintenance}), and that can be enough. For example, an empty node restarts on another worker,
+     * and can then become the replica that a primary lacks.
      */
     private Optional<DrainForecast> afterReleases(
             DrainPreviewObserver survey, MaintenanceRequest drain, WorkerObservation seen, List<PodFacts> pods)

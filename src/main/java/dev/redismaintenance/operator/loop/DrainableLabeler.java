@@ -12,12 +12,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Sets and removes the {@code drainable} label, which releases a pod, as {@link ReleasePlanner} decides. No other class
- * writes this label. A PodDisruptionBudget that selects only pods without the label lets drains evict only released
- * pods.
+ * Sets and removes the {@code drainable} label, which says that a pod may stop, as {@link ReleasePlanner} decides. No
+ * other class writes this label. A PodDisruptionBudget that selects only pods without the label lets drains evict only
+ * the labelled pods.
  *
- * <p>Setting the label needs the Lease, because the process that holds the Lease may be giving the node a shard.
- * Removing the label is always safe, and needs no Lease.
+ * <p>Only the operator pod that holds the namespace's Lease may set the label. Otherwise one operator pod could let a
+ * server stop while another gives it a shard. Removing the label is always safe, so any operator pod may do that.
  */
 record DrainableLabeler(Kubernetes kubernetes) {
 
@@ -26,7 +26,7 @@ record DrainableLabeler(Kubernetes kubernetes) {
      * waits for {@code Ready} can evict the pod at once.
      */
     void grant(MaintenanceInPass r, PodPlan plan) throws KubernetesException {
-        // Check again, because the caller may have replaced the planned decision with a wait.
+        // Check again that the pod may stop, because the caller may have replaced the planned decision with a wait.
         boolean granted = plan.grants() && release(r, plan).grants(plan.situation(), plan.decision());
         if (!granted || r.lease().take(r.name()).isPresent()) {
             return;
@@ -57,14 +57,15 @@ record DrainableLabeler(Kubernetes kubernetes) {
     }
 
     /**
-     * Removes the label if the new observation no longer justifies the release. This is the first use of each
-     * observation, even in an operator process that does not hold the Lease.
+     * Removes the {@code drainable} label if the latest state of the cluster shows that the pod must not stop after
+     * all. Any operator pod may do this, even while another one is in charge of the namespace, because it is always
+     * safe.
      */
     void withdrawUnlessGranted(MaintenanceInPass r, PodPlan plan) throws KubernetesException {
         Optional<PodFacts> released =
                 plan.situation().pod().filter(pod -> pod.leave().released() && mayWithdraw(plan, pod));
-        // A pod that has joined a cluster since its release needs a snapshot. The label is removed for now, and set
-        // again once the snapshot exists.
+        // The server may have joined a cluster since its pod was labelled drainable. Its role must be recorded in a
+        // snapshot before it stops, so the label is removed until that snapshot exists.
         boolean unrecorded = !plan.asked().isSaved() && PodReleaseDecider.needsSnapshot(plan.situation());
         if (released.isPresent() && (unrecorded || !release(r, plan).holds(plan.situation(), plan.decision()))) {
             withdraw(r.namespace().name(), released.get());
@@ -95,8 +96,9 @@ record DrainableLabeler(Kubernetes kubernetes) {
     }
 
     /**
-     * Returns whether this maintenance may withdraw the release of the pod. A dry run may do so only if it has put the
-     * pod in maintenance itself. A pod that is no longer on its worker may have been released for another request.
+     * Returns whether this maintenance is entitled to remove the pod's {@code drainable} label. It must not remove a
+     * label that another maintenance needs. So a dry run, or a maintenance whose pod has left the worker, removes the
+     * label only if it has put the pod in maintenance itself.
      */
     private static boolean mayWithdraw(PodPlan plan, PodFacts pod) {
         boolean own = Children.isMarkedBy(plan.name(), pod);
@@ -106,8 +108,8 @@ record DrainableLabeler(Kubernetes kubernetes) {
     }
 
     private static PodReleaseDecider release(MaintenanceInPass r, PodPlan plan) {
-        // A pod without its own NodeMaintenance uses the waiting time of its worker's maintenance. The reason of that
-        // wait is not compared, because it may be the reason of another pod.
+        // Whether a pod may stop can depend on how long it has waited. A pod without its own NodeMaintenance uses the
+        // waiting time of its worker's maintenance, whatever that maintenance is waiting for.
         var phases = r.memory().phases();
         return new PodReleaseDecider(
                 plan.asked(),

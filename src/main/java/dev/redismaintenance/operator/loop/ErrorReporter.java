@@ -52,8 +52,8 @@ record ErrorReporter(Kubernetes kubernetes, Clock clock, BooleanSupplier stoppin
         try {
             if (!stopping.getAsBoolean() && r.lease().otherOperator().isEmpty()) {
                 Decision refusal = refusal(r.request(), describe(why) + ". Its log has the details");
-                // Unlike elsewhere, the status is written before the progress, because the write of the progress may be
-                // the call that has failed.
+                // Write the status first and the progress annotation second, unlike elsewhere. The error may come from
+                // writing that annotation, and would then never reach the status.
                 new StatusWriter(kubernetes)
                         .write(
                                 r.resource(),

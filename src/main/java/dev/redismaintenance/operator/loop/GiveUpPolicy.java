@@ -14,8 +14,8 @@ final class GiveUpPolicy {
     private GiveUpPolicy() {}
 
     /**
-     * Returns the final refusal that replaces an ordinary refusal or a stalled wait, or empty if the maintenance goes
-     * on.
+     * Applies {@code giveUpWhenRefused} to a maintenance that is refused or stuck before it has changed anything.
+     * Returns a final refusal, after which the operator does not try again. Returns empty if the maintenance goes on.
      *
      * @param begun whether the operator has already changed something for the maintenance
      */

@@ -27,16 +27,16 @@ record LeaseGuard(Kubernetes kubernetes, LoopListener listener, Pace pace) {
     private static final Duration LAST_RECONCILIATION = Duration.ofSeconds(5);
 
     /**
-     * How soon a process checks again while another process holds the Lease. The time is short, because the holder may
-     * give the Lease up at any moment, and may itself expect this process to handle the resource.
+     * How soon an operator pod checks again while another one holds the Lease that locks the namespace. The time is
+     * short, because the other pod may release the Lease at any moment and leave work behind.
      */
     private static final Duration STAND_BY = Duration.ofSeconds(1);
 
     /**
-     * The result of an attempt to take the Lease for a decision.
+     * The result of an attempt to lock the namespace with its Lease, before a decision is carried out.
      *
      * @param decision the original decision, or a wait if someone else holds the Lease
-     * @param deferred present if this process must neither act nor report now
+     * @param deferred when to try again, if this operator pod must neither act nor write a status now
      */
     record Admission(Decision decision, Optional<ReconcileResult> deferred) {}
 
@@ -65,11 +65,11 @@ record LeaseGuard(Kubernetes kubernetes, LoopListener listener, Pace pace) {
     }
 
     /**
-     * Returns the time until the next pass if this process can skip the pass, because another process holds the Lease.
-     * Returns empty if the pass has to run.
+     * Lets this operator pod skip a reconciliation while another one holds the Lease that locks the namespace. Returns
+     * when to check again, or empty if the reconciliation has to run.
      *
-     * <p>The pass also runs now and then if the holder is late with renewing the Lease and a pod is released. A frozen
-     * holder could not withdraw that release when it becomes unsafe.
+     * <p>It also runs now and then if the holder is late with renewing the Lease while a Redis pod is allowed to stop.
+     * The holder may be frozen, and could then not take that permission back when it becomes unsafe.
      */
     Optional<Duration> standBy(PassContext pass, Collection<MaintenanceInPass> resources) throws KubernetesException {
         NamespaceMemory namespace = pass.namespace();
@@ -111,8 +111,8 @@ record LeaseGuard(Kubernetes kubernetes, LoopListener listener, Pace pace) {
     }
 
     /**
-     * Resets the deadlines and metrics of the resource. If this process takes the resource over later, it starts like a
-     * new process.
+     * Resets the deadlines and metrics of a NodeMaintenance that another operator pod handles now. They would be
+     * outdated if this operator pod took over again later.
      */
     private void leaveToOther(MaintenanceInPass r) {
         r.memory().resetDeadlines();

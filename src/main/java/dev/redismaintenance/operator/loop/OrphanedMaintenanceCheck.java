@@ -36,7 +36,10 @@ record OrphanedMaintenanceCheck(Kubernetes kubernetes, Pace pace, boolean checks
     private static final Logger LOG = LoggerFactory.getLogger(OrphanedMaintenanceCheck.class);
     private static final String NO_OWNER = "the maintenance of its worker does not exist";
 
-    /** Returns whether the resource must be left out of its pass, and be given to {@link #end}. */
+    /**
+     * Returns whether the NodeMaintenance must not be carried out, because its owner or its drain is missing, or
+     * because it would restore roles from a backup. The caller then passes it to {@link #end}.
+     */
     boolean objects(MaintenanceInPass r) throws KubernetesException {
         return Children.lacksOwner(r.resource(), r.all()) || awaitsRequest(r) || endsWithRestoredState(r);
     }
@@ -85,9 +88,10 @@ record OrphanedMaintenanceCheck(Kubernetes kubernetes, Pace pace, boolean checks
     }
 
     /**
-     * Returns whether the end of this maintenance would restore roles and slots from a snapshot that comes from a
-     * backup, and that the pod's maintenance label names. {@link #end} does not delete that snapshot, because the
-     * normal end of the maintenance removes both the snapshot and the label.
+     * Returns whether ending this maintenance normally would reset roles and slots to an outdated state. That happens
+     * if a backup has brought back both the pod's maintenance label and the snapshot of roles and slots that the label
+     * names. {@link #end} need not delete that snapshot, because it is removed with the label when the maintenance
+     * ends.
      */
     private boolean wouldRestoreMarkedSnapshot(MaintenanceInPass r) throws KubernetesException {
         if (!mayBeRestoredCopy(r.request()) || r.resource().getSpec().isSkipShardsRestore()) {
@@ -100,8 +104,8 @@ record OrphanedMaintenanceCheck(Kubernetes kubernetes, Pace pace, boolean checks
     }
 
     /**
-     * Returns the unused snapshots of this maintenance that the pod's label does not name. They have to be deleted, or
-     * the next maintenance of the pod would restore their outdated state.
+     * Returns the snapshots of roles and slots that a backup has brought back with this maintenance, and that nothing
+     * refers to. They have to be deleted, or the pod's next maintenance would restore their outdated state.
      */
     private List<String> unmarkedSnapshots(MaintenanceInPass r) throws KubernetesException {
         if (!mayBeRestoredCopy(r.request())) {

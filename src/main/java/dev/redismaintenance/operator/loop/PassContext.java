@@ -39,8 +39,8 @@ record PassContext(
     }
 
     /**
-     * Returns whether the API server has other NodeMaintenances than this pass has seen. Only a process that did not
-     * hold the Lease asks, because only then can its cache lack a write of another operator process.
+     * Returns whether this reconciliation has worked with an outdated list of NodeMaintenances. The API server is not
+     * asked if this operator pod held the namespace's Lease from the start, because no other one can have written then.
      */
     boolean missedMaintenance(Kubernetes kubernetes) throws KubernetesException {
         return !leased

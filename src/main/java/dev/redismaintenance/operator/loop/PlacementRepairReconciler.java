@@ -114,9 +114,9 @@ record PlacementRepairReconciler(PlacementRepairObserver survey, PlacementRepair
     }
 
     /**
-     * Adds what this process remembers of the cluster to the situation. It also remembers the failover in the stored
-     * record as pending. Another process may have requested that failover, and the maintenances of this pass have to
-     * wait for it too.
+     * Adds what one reading of the cluster cannot show: which failovers are pending, and for how long the cluster has
+     * been stable. A failover that the repair has recorded in the ProtectedCluster is pending too, even if another
+     * operator pod has requested it, so that maintenances wait for it.
      */
     private static RepairSituation withMemory(RepairSituation s, ClusterMemory cluster) {
         PendingFailovers failovers = cluster.failovers();

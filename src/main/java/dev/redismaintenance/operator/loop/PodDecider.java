@@ -130,8 +130,9 @@ final class PodDecider {
     }
 
     /**
-     * Keeps a dry run from reporting {@code Ready} when another NodeMaintenance has the pod in maintenance. The dry run
-     * does not keep the pod there after the other maintenance ends, so it must not say that the worker may go down.
+     * Keeps a dry run from reporting {@code Ready=True} only because another NodeMaintenance has already taken the pod
+     * out of service. A user would then shut the worker down, although the pod serves again as soon as that other
+     * maintenance ends.
      */
     private Decision withoutRelease(Decision rehearsed) {
         boolean watches = situation

@@ -49,10 +49,10 @@ record PodDecisionInputReader(Kubernetes kubernetes, PodReleaseObserver survey, 
     }
 
     /**
-     * Observes a held pod that has no NodeMaintenance of its own. Returns empty if the pod belongs to another cluster
-     * than the cluster of this pass.
+     * Reads the state of the Redis cluster for a pod whose eviction the webhook refuses, and that has no
+     * NodeMaintenance of its own. Returns empty if the pod turns out not to belong to {@code cluster}.
      *
-     * @param r the reconciliation of the maintenance of the pod's worker
+     * @param r the maintenance of the pod's worker
      */
     Optional<PodDecisionInput> readHeld(MaintenanceInPass r, String pod, ClusterMemory cluster, Observer.Round round)
             throws KubernetesException {
@@ -92,9 +92,9 @@ record PodDecisionInputReader(Kubernetes kubernetes, PodReleaseObserver survey, 
     }
 
     /**
-     * Takes over the failovers that an earlier operator process has requested, as the stored progress shows them. All
-     * maintenances of the cluster are checked, because the failover may belong to a maintenance that this process has
-     * not reconciled yet.
+     * Learns from the progress annotations of the NodeMaintenances which failovers an earlier operator pod has
+     * requested, so that this one waits for them too. All maintenances of the cluster are read, because the failover
+     * may belong to one that this operator pod has not reconciled yet.
      */
     private static void inheritFailovers(MaintenanceInPass r, Situation s, PendingFailovers failovers) {
         Map<String, NodeId> nodes = new HashMap<>();

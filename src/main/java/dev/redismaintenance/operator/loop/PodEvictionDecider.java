@@ -25,8 +25,9 @@ import java.util.Optional;
 record PodEvictionDecider(PodDecisionInput wish) {
 
     /**
-     * Replaces the decision with an eviction if the pod needs no further step and its eviction was requested. The
-     * safety checks must pass for the case that only this pod stops, while its worker keeps running.
+     * Returns a decision to evict the pod if it serves nothing any more, and the maintenance of its worker has asked
+     * for the eviction. The cluster must be able to do without this one pod. The other pods of the worker are assumed
+     * to keep running.
      */
     Decision insteadOf(Decision decided) {
         Situation s = wish.situation();
@@ -65,8 +66,8 @@ record PodEvictionDecider(PodDecisionInput wish) {
                 .anyMatch(note -> {
                     Optional<PodFacts> pod =
                             Optional.ofNullable(wish.seen().pods().get(note.pod()));
-                    // Wait less long for a pod that is not scheduled. If it fits on no other worker, it never starts,
-                    // and the budget refuses for ever.
+                    // Give up sooner on a replacement pod that is not scheduled. If it fits on no other worker, it
+                    // never starts, and the PodDisruptionBudget never allows the next eviction.
                     boolean unscheduled = purpose == Purpose.EMPTY
                             && pod.filter(p -> p.kubernetesNode().isEmpty()).isPresent();
                     return pod.filter(p -> !p.terminating()
@@ -93,8 +94,9 @@ record PodEvictionDecider(PodDecisionInput wish) {
     }
 
     /**
-     * Returns whether the present spec of the worker's maintenance still asks for the noted eviction. The note alone is
-     * not enough, because it stays when the spec changes, and because people can edit the annotation.
+     * Returns whether an eviction that is listed in an annotation of the worker's NodeMaintenance still matches its
+     * spec. The annotation alone is not trusted, because it stays when the spec changes, and because people can edit
+     * it.
      */
     private boolean isDue(EvictionRecord note) {
         MaintenanceRequest worker = wish.asked().root();

@@ -113,10 +113,11 @@ final class PodEvictor {
     }
 
     /**
-     * Records the coming eviction on the pod, as the webhook does, and returns whether the pod is still in maintenance.
-     * A maintenance that ends does the reverse: it first takes the pod out of maintenance, and then looks for a
-     * recorded eviction. So either the eviction is not sent, or the node takes over no data while the eviction may be
-     * under way.
+     * Records the coming eviction on the pod, and then returns whether the pod is still in maintenance.
+     *
+     * <p>The maintenance could end at the same moment, and make the pod a primary again just as it is evicted. An
+     * ending maintenance first takes the pod out of maintenance, and then looks for this record. So at least one of the
+     * two sees the write of the other, and holds back.
      */
     private boolean admit(String namespace, PodFacts pod) throws KubernetesException {
         kubernetes.recordAdmission(namespace, pod, Optional.of(clock.instant()));

@@ -28,8 +28,8 @@ record PodPlanExecutor(
         Pace pace) {
 
     /**
-     * Looks for stale clients, and releases the pod if its maintenance needs no further step. {@link #carryOut} writes
-     * the status later in the pass.
+     * Sets the {@code drainable} label as soon as the pod may stop, so that a drain need not wait for the status, which
+     * {@link #carryOut} writes later. It first looks for clients that still send commands to the pod.
      */
     PodPlan labelEarly(MaintenanceInPass r, PodPlan plan) throws KubernetesException {
         PodPlan checked = plan.deferred() ? plan : staleClients.check(r, plan);
@@ -132,7 +132,8 @@ record PodPlanExecutor(
             return ReconcileResult.after(pace.waiting());
         }
         if (plan.decision().reason() == Reason.CountingSlots && r.request().restsOnCount()) {
-            // The periodic recount of the slots' contents does not replace the result of the last count in the status.
+            // The operator counts the data in the slots again from time to time. Leave the status unchanged meanwhile,
+            // so that it keeps showing what the last count has found.
             return plan.decision() instanceof Decision.Act ? act(r, plan, phase) : later(r, plan, phase);
         }
         PodStatusReporter.Report report = reporter.prepare(r, plan, phase);
@@ -169,8 +170,8 @@ record PodPlanExecutor(
     }
 
     /**
-     * Handles a decision that has no step. It gives the Lease up if no work is under way, and lets the finalizer be
-     * removed if the maintenance has ended.
+     * Handles a maintenance that has nothing to do right now. If no work is under way, it stops claiming the Lease that
+     * locks the namespace for this operator pod. If the maintenance has ended, it lets the finalizer be removed.
      */
     private ReconcileResult rest(MaintenanceInPass r, PodStatusReporter.Report report, boolean written)
             throws KubernetesException {
@@ -199,9 +200,9 @@ record PodPlanExecutor(
     }
 
     /**
-     * Returns whether the pod of an automatic maintenance was asked to stop, or is not ready. Such a pod changes
-     * several times within seconds. This process keeps the Lease meanwhile, so that the other operator process does not
-     * also observe the cluster after each change.
+     * Returns whether a drain or an update is replacing the pod right now. Such a pod changes several times within
+     * seconds. This operator pod keeps the namespace locked meanwhile, so that a second operator pod does not also
+     * query the Redis servers after each change.
      */
     private static boolean isBeingReplaced(Situation s) {
         return s.automatic().isPresent()
@@ -214,7 +215,8 @@ record PodPlanExecutor(
     private ReconcileResult act(MaintenanceInPass r, PodPlan plan, Phase phase) throws KubernetesException {
         Decision.Act act = (Decision.Act) plan.decision();
         if (act.changes() && !r.lease().holdsFor(r.name())) {
-            // The write of the status took so long that another process may hold the Lease by now.
+            // Skip the step. Writing the status took so long that this operator pod's lock on the namespace may have
+            // expired, and another operator pod may be acting now.
             return ReconcileResult.after(pace.waiting());
         }
         r.memory().forcedOpening().progress(act.step(), r.now());
@@ -244,8 +246,8 @@ record PodPlanExecutor(
         if (plan.decision().reason() != Reason.HeldByOthers) {
             r.namespace().workers().forget(r.request().pod());
         }
-        // A maintenance that ends without a restore does not wait until the pod's readiness gate is in service again.
-        // Keep checking, so that the status shows when the gate changes.
+        // With skipShardsRestore, a maintenance can end while the operator's readiness gate still keeps the pod
+        // unready. Keep checking such a pod, so that the status shows when the gate opens.
         boolean outOfService = plan.situation()
                 .pod()
                 .filter(pod -> pod.inService().declared() && pod.inService() != InServiceGate.IN_SERVICE)

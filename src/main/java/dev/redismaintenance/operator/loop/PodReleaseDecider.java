@@ -55,8 +55,8 @@ record PodReleaseDecider(MaintenanceRequest asked, Duration waited, Instant now)
 
     /** Returns whether the pod may stop at this moment, whether or not it has the label yet. */
     boolean holds(Situation seen, Decision decided) {
-        // The worker as a whole may still wait for another pod, or for copies of this shard. That wait need not hold
-        // this pod, so decide as if only this pod stopped.
+        // The shutdown of the whole worker may not be safe yet, for example because another of its pods is still a
+        // primary. This pod alone may be able to stop anyway, so decide as if the other pods kept running.
         Decision decision = decided.reason() == Reason.WaitingForRelease
                 ? EnterPlanner.decide(seen, asked.toPlan(now).in(MaintenanceScope.MOVE))
                 : decided;
@@ -82,8 +82,9 @@ record PodReleaseDecider(MaintenanceRequest asked, Duration waited, Instant now)
     }
 
     /**
-     * Returns whether the worker's maintenance is stalled while no unrelated maintenance of the cluster is taking
-     * steps. Such steps make the servers disagree for seconds, which stalls the worker's maintenance only briefly.
+     * Returns whether the maintenance of the pod's worker is stuck for a lasting reason. The answer is false while an
+     * unrelated maintenance changes the same cluster, because its changes make the servers disagree on the topology,
+     * which blocks the worker only for seconds.
      */
     private boolean isBehindStalledWorker(Situation seen) {
         return asked.root().stage().stalled()

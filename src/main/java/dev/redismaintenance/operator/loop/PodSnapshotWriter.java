@@ -54,14 +54,16 @@ record PodSnapshotWriter(Kubernetes kubernetes, String namespace) {
                 .without(seen.others())
                 .withGuestsHome(seen.guests())
                 .withSparesHome(s.lent(), seen.others())
-                // A borrowed spare may have got its node ID only after the borrowing maintenance took its snapshot.
+                // Also undo the loans of spare nodes, which other maintenances use as temporary replicas. Their
+                // snapshots may lack such a node, because it can get its node ID after they were taken.
                 .withLoans(seen.loans())
                 .beside(seen.going(), s.lent(), seen.others());
     }
 
     /**
-     * Makes one write that brings the pod closer to having a single, current snapshot. It deletes a replaced snapshot,
-     * stores the list of maintenances, or merges two snapshots.
+     * Tidies up the snapshots of a pod, which record the roles and slots to restore, until a single current one is
+     * left. Each call makes one write: it deletes a replaced snapshot, updates the list of the maintenances that use
+     * the snapshot, or merges two snapshots.
      */
     void update(LiveSnapshot live) throws KubernetesException {
         Optional<String> replaced = live.surplus().stream()
@@ -85,8 +87,9 @@ record PodSnapshotWriter(Kubernetes kubernetes, String namespace) {
     }
 
     /**
-     * Removes a maintenance from the snapshot, after the maintenance has given back its spares and slots. The entry of
-     * the maintenance is removed last, so that the step is repeated if the operator is killed in between.
+     * Removes a finished maintenance from the pod's snapshot, together with the records of the slots that it had moved
+     * and the spare nodes that it had borrowed. The maintenance's own entry goes last, so that the cleanup is repeated
+     * if the operator is killed halfway.
      */
     void leave(LiveSnapshot live, String uid) throws KubernetesException {
         Snapshot snapshot = live.snapshot();

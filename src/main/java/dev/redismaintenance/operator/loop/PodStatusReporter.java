@@ -92,8 +92,9 @@ record PodStatusReporter(Kubernetes kubernetes, LoopListener listener, Pace pace
     }
 
     /**
-     * Returns whether {@code Ready} may stay true for a few seconds while the servers disagree until their gossip has
-     * spread. It must not stay true if the worker might hold a needed copy of a shard by now.
+     * Returns whether to leave {@code Ready=True} in the status although the servers disagree on the topology. They do
+     * so for a few seconds after every change, and the condition should not flap. The answer is false if the cluster
+     * might need this pod again, for example because the pod claims slots.
      */
     boolean viewsSettle(MaintenanceInPass r, PodPlan plan, Phase phase) {
         if (!r.request().isReady()

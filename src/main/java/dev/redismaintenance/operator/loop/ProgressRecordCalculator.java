@@ -32,8 +32,8 @@ record ProgressRecordCalculator(MaintenanceRequest asked, Decision decision, boo
     private static final Set<Reason> CLEANING_UP =
             Set.of(Reason.CleaningUp, Reason.ReturningToService, Reason.Restored);
     /**
-     * With these reasons, the snapshot was not seen although the maintenance is not over. The record therefore keeps
-     * the name of the snapshot.
+     * With these reasons, the operator may have failed to read the snapshot of roles and slots that the maintenance
+     * still needs. The progress record then keeps the snapshot's name instead of forgetting it.
      */
     private static final Set<Reason> SNAPSHOT_UNSEEN =
             Set.of(Reason.SnapshotMissing, Reason.MissingPermission, Reason.ApiServerRefuses);
@@ -47,8 +47,8 @@ record ProgressRecordCalculator(MaintenanceRequest asked, Decision decision, boo
     ProgressRecord ofPod(Situation s, Request request) {
         ProgressRecord before = asked.progress();
         boolean entering = asked.wants();
-        // A pod that serves on another worker is put in maintenance again before it is evicted back to its own worker.
-        // Until that is complete, the pod counts as serving, so that it is not evicted yet.
+        // To move a pod back to its original worker, the operator takes it out of service again and then evicts it.
+        // Keep recording the pod as serving until it is out of service, so that it is not evicted too early.
         boolean serves = s.servesElsewhere()
                 || s.mark().isEmpty()
                 || (before.is(Fact.SERVES) && decision.reason() == Reason.Closing);
@@ -134,7 +134,8 @@ record ProgressRecordCalculator(MaintenanceRequest asked, Decision decision, boo
 
     private ProgressRecord record(boolean moving, Set<Fact> facts, Map<Text, String> texts) {
         boolean needsPerson = stalled || decision instanceof Decision.Refuse;
-        // A pod that waits for its eviction serves nothing, so it keeps the stage of a pod that waits for its release.
+        // While the operator evicts a pod, the pod is already out of service. Record the same stage as just before,
+        // when it waited for the permission to stop.
         Reason reason = EVICTING.contains(decision.reason()) && !asked.isOfWorker()
                 ? Reason.WaitingForRelease
                 : decision.reason();

@@ -22,13 +22,13 @@ record ProgressWriter(Kubernetes kubernetes) {
     private static final Logger LOG = LoggerFactory.getLogger(ProgressWriter.class);
 
     /**
-     * Returns whether the record has to be stored now. A new stage, a requested failover, and a pod's move to or from
-     * its worker are stored at once, because other maintenances and processes act on them. They do not act on the short
-     * steps of a pod that serves on another worker. All other facts can be observed again, so they are stored with the
-     * next status.
+     * Returns whether the progress annotation of the NodeMaintenance has to be written now. Other maintenances and
+     * operator pods act on a new stage, a requested failover, and a pod's move to or from its worker, so these are
+     * written at once. The exception is the short steps of a pod that serves on another worker. All other facts can be
+     * observed again, so they wait for the next write of the status.
      *
-     * @param withStatus whether the caller writes a status next. The record is then stored after any change, because a
-     *     status without a record would be mistaken for the work of an earlier version of the operator
+     * @param withStatus whether the caller writes a status next. Any change is then stored, because a status without
+     *     the annotation would be mistaken for the work of an earlier version of the operator
      */
     static boolean isDue(MaintenanceInPass r, ProgressRecord next, boolean withStatus) {
         MaintenanceRequest asked = r.request();
@@ -43,8 +43,8 @@ record ProgressWriter(Kubernetes kubernetes) {
                 && next.is(Fact.SERVES)
                 && next.stage() == MaintenanceStage.ENTERING
                 && asked.isAnswered();
-        // Store at once that a deleted maintenance of a pod begins to end. If the worker's NodeMaintenance is deleted
-        // too, CascadingDeletion needs the record to know that the garbage collector did not delete this resource.
+        // Record at once that someone has deleted the NodeMaintenance of this one pod. If the NodeMaintenance of its
+        // worker is deleted later, CascadingDeletion could otherwise blame the first deletion on the garbage collector.
         boolean beginsToReturn = asked.isDeleted()
                 && asked.owner().isPresent()
                 && asked.spec().getMode().enters()
@@ -63,8 +63,9 @@ record ProgressWriter(Kubernetes kubernetes) {
      */
     void write(MaintenanceInPass r, ProgressRecord next) throws KubernetesException {
         if (next.stage().stalled() && r.memory().errors().statusForbidden()) {
-            // The API server forbids writes of the status. Each pass first tries the status of its step and then
-            // stalls, so storing the stall would change the record twice in every pass.
+            // The operator lacks the permission to write the status. Each reconciliation therefore records its next
+            // step, fails to write the status, and reports a stall. Do not store that stall, or the annotation would
+            // flip back and forth.
             return;
         }
         try {

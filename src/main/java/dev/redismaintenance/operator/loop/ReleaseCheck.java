@@ -112,9 +112,9 @@ public record ReleaseCheck(Kubernetes kubernetes, WebhookShardObserver shards, C
     }
 
     /**
-     * Returns the maintenance that is responsible for the release of the pod. A pod without the maintenance label can
-     * be released only if it was asked to stop. Its own maintenance or the maintenance of its worker is then
-     * responsible.
+     * Returns the maintenance for which the pod is allowed to stop. If the pod is labelled as in maintenance, that is a
+     * maintenance of the pod itself. Any other pod must have a refused eviction or update on record, and the
+     * maintenance of its worker qualifies too.
      */
     private static Optional<MaintenanceRequest> maintenanceOf(PodFacts pod, List<MaintenanceRequest> all) {
         Stream<MaintenanceRequest> candidates = pod.mark().isPresent()

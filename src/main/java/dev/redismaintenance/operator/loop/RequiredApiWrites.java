@@ -59,8 +59,8 @@ record RequiredApiWrites(List<PlannedWrite> writes, long snapshots, long mainten
             writes.addAll(writesToEnter(situation, look.asked().toPlan(now)));
             writes.add(
                     new PlannedWrite.CreateMaintenance(Children.make(resource, pod, moving.contains(pod), seen.all())));
-            // A pod that moves to another worker needs no room of its own in a quota, because its maintenance ends
-            // before the next maintenance begins.
+            // Count the objects that need room in a ResourceQuota at the same time. A pod that is first moved to
+            // another worker adds none, because its NodeMaintenance ends before the next one is created.
             if (!moving.contains(pod)) {
                 maintenances++;
                 snapshots +=
@@ -81,7 +81,10 @@ record RequiredApiWrites(List<PlannedWrite> writes, long snapshots, long mainten
         return new RequiredApiWrites(writes, snapshots, maintenances);
     }
 
-    /** Only a dry run has to test the write of the Lease. A real run takes the Lease before its first change anyway. */
+    /**
+     * Returns the write of the Lease that locks the namespace, but only for a dry run. A real maintenance takes that
+     * Lease before it changes anything, so it notices a missing permission in time anyway.
+     */
     private static List<PlannedWrite> lease(NodeMaintenance resource) {
         return MaintenanceIntent.dryRun(resource)
                 ? List.of(new PlannedWrite.TakeLease(NamespaceLease.NAME))

@@ -40,8 +40,8 @@ record ServerRunIdRecorder(Kubernetes kubernetes) {
             kubernetes.annotateMaintenance(
                     r.resource(), ServerRunAnnotation.ANNOTATION, ServerRunAnnotation.text(run.get()));
         } catch (KubernetesException e) {
-            // A forbidden write of this annotation must not stall the maintenance, which would withdraw the worker's
-            // release.
+            // Go on if the operator is forbidden to write this annotation. An error would stall the maintenance, and
+            // take back the permission to shut the worker down.
             e.unlessForbidden();
             LOG.debug("the run of the server is not noted: {}", e.getMessage());
         }

@@ -17,8 +17,8 @@ import java.util.stream.Collectors;
  */
 record StaleCacheCheck(Kubernetes kubernetes) {
     /**
-     * Returns the plans, and defers each plan whose cached input differs from the API server. After a difference, later
-     * passes read that pod from the API server until the cache has caught up.
+     * Compares the cached pods on which the plans rest with the API server, and postpones each plan whose pods have
+     * changed. Later reconciliations read such a pod from the API server until the cache has caught up.
      */
     List<PodPlan> confirm(PassContext pass, List<PodPlan> plans) throws KubernetesException {
         Set<String> needed = plans.stream()

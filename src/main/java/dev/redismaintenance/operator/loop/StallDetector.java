@@ -14,8 +14,8 @@ final class StallDetector {
     }
 
     /**
-     * Returns whether the wait has lasted too long. A stall in the stored progress counts too, because an earlier
-     * operator process may have seen more of the wait than this process.
+     * Returns whether a maintenance has waited so long that a person should look at it. A stall that is recorded on the
+     * NodeMaintenance stays valid until there is progress, so that a restart of the operator does not clear it.
      */
     static boolean isStalled(MaintenanceInPass r, PhaseTracker.Phase phase, Pace pace) {
         boolean reported = r.request().isStalledBy(phase.reason());

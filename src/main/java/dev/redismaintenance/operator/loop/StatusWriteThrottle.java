@@ -65,12 +65,13 @@ record StatusWriteThrottle(MaintenanceInPass r, Pace pace) {
         if (next.stage() == MaintenanceStage.ENDED
                 && stored.isMarkedForDeletion()
                 && !MaintenanceIntent.hasNodeName(stored)) {
-            // The pod's NodeMaintenance disappears in a moment, and the worker's NodeMaintenance reports the end. So
-            // the status is written only if the pod was not restored as recorded.
+            // This pod's NodeMaintenance is about to disappear. Its last status is worth writing only if the pod could
+            // not be restored to its original state, which the worker's NodeMaintenance then reports.
             return Outcomes.differ(stored, status);
         }
         ProgressRecord before = ProgressReader.record(stored);
-        // The release of a pod that is no longer on its worker says nothing about that worker, so its status can wait.
+        // Nobody waits for these intermediate stages, so their statuses can be written later. That includes a pod that
+        // may stop but has already left the worker, because it does not matter for the worker's shutdown.
         boolean underWay = next.stage() == MaintenanceStage.ENTERING
                 || next.stage() == MaintenanceStage.RETURNING
                 || (next.is(Fact.LEFT) && next.stage().servesNothing());

@@ -26,8 +26,8 @@ import java.util.stream.Stream;
  */
 record StepImpact(Kind kind, String request, Set<String> pods, boolean grants) {
     /**
-     * Limits how many nodes are read again, because the slots of a shard may be spread over all primaries. The cached
-     * pods are trusted for any further nodes.
+     * Before a change, the operator reads the pods of the affected shard from the API server again. This limits their
+     * number, because a shard's slots may have been spread over all primaries. The cache is trusted for the rest.
      */
     private static final int MOST_COPIES = 8;
 
@@ -66,9 +66,9 @@ record StepImpact(Kind kind, String request, Set<String> pods, boolean grants) {
     }
 
     /**
-     * Returns whether the two changes must not happen in the same pass. The safety checks for a pod already assume that
-     * the other pods of its worker stop too, so most changes for one worker can share a pass. The safety checks count a
-     * pod of another worker as stopped only after the maintenance of that pod has acted.
+     * Returns whether two changes must not both be made on the basis of one reading of the cluster. For example, the
+     * primary on worker A and its replica on worker B may each be able to stop, but not both. Most changes for pods of
+     * the same worker do not conflict, because their safety checks already assume that the whole worker stops.
      */
     boolean conflictsWith(StepImpact other) {
         if (!Collections.disjoint(pods, other.pods)) {

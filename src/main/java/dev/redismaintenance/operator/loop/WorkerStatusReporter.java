@@ -85,8 +85,8 @@ record WorkerStatusReporter(
             runner.noteDeclined(resource);
             listener.gone(r.namespace().name(), r.name());
         }
-        // Count the wait from the latest eviction too, so that the next pass comes soon. An evicted pod is usually
-        // ready again quickly.
+        // The longer a maintenance has waited, the less often it is reconciled. Restart that time at each eviction,
+        // because an evicted pod is usually ready again soon.
         Duration waited = Stream.concat(
                         Stream.of(WorkerObserver.sinceLastPod(seen.children(), r.now())),
                         s.evicting().asked().stream().map(EvictionRecord::age))

@@ -40,7 +40,8 @@ record WorkerStepRunner(Kubernetes kubernetes, StepRunner podSteps) {
         List<Decision> outcomes = new ArrayList<>();
         try {
             for (Decision.Act act : acts) {
-                // Check the Lease again. The earlier steps may have taken so long that another process holds it now.
+                // Check before each further change that this operator pod still holds the Lease that locks the
+                // namespace. The earlier steps may have taken so long that another operator pod has taken over.
                 if (outcomes.isEmpty() || !act.changes() || r.lease().holdsFor(r.name())) {
                     run(r, act, seen).ifPresent(outcomes::add);
                 }
@@ -105,8 +106,9 @@ record WorkerStepRunner(Kubernetes kubernetes, StepRunner podSteps) {
     }
 
     /**
-     * Counts the contents of the slots, which the simulation of a pod's maintenance needs. The real maintenance of the
-     * pod reuses the result.
+     * Starts to count the data in a pod's slots. Before a worker's maintenance begins, the operator simulates it for
+     * each pod, and needs the count to know whether the slots fit on other primaries. The real maintenance reuses the
+     * count.
      */
     private void countSlots(MaintenanceInPass r, Step step, WorkerObservation seen) throws KubernetesException {
         Observation look = seen.situation().stops().stream()
@@ -129,7 +131,7 @@ record WorkerStepRunner(Kubernetes kubernetes, StepRunner podSteps) {
      */
     void warnOfRemainingCordon(NodeMaintenance resource, KubernetesException why) throws KubernetesException {
         String worker = resource.getSpec().getNodeName();
-        // the fix comes first, because the API server's message is long and events are truncated
+        // The kubectl commands come before the API server's long error message, because events are truncated.
         String message = "worker " + worker
                 + " is not uncordoned. If no one else needs the cordon, run kubectl uncordon " + worker
                 + " and kubectl annotate node " + worker + " " + Kubernetes.CORDONED_FOR + "-; " + why.getMessage();
@@ -155,8 +157,8 @@ record WorkerStepRunner(Kubernetes kubernetes, StepRunner podSteps) {
             }
         } catch (KubernetesException e) {
             e.unlessForbidden();
-            // The permission is missing if automatic maintenance has been switched off meanwhile. No new maintenance
-            // starts then anyway.
+            // The operator lacks the permission to patch the worker if automatic maintenance has been switched off. The
+            // note is not needed then, because no new automatic maintenance can start.
             LOG.info("that the automatic maintenance was deleted is not noted: {}", e.getMessage());
         }
     }

@@ -58,8 +58,8 @@ public final class DrainMemory {
     }
 
     /**
-     * Returns the workers that will shut down even if their pods have not been evicted. The threads of the
-     * reconciliations read this value.
+     * Returns the workers that will shut down soon whether or not their pods have been evicted, such as spot instances
+     * that the cloud reclaims. Other threads read this value.
      */
     public Set<String> forced() {
         return forced;
@@ -129,14 +129,14 @@ public final class DrainMemory {
         return followedSets.equals(statefulSets);
     }
 
-    /** Records the opted-in StatefulSets whose pods have been read. */
+    /** Records the protected StatefulSets whose pods the operator's cache already watches. */
     public void follow(Set<String> statefulSets) {
         followedSets = statefulSets;
     }
 
     /**
-     * Records which other process holds the Lease, and returns whether that holder differs from the last recorded
-     * holder.
+     * Records which other operator pod holds the Lease that locks the namespace. Returns true if that is a different
+     * pod than at the last call.
      */
     public boolean waitsForNew(Optional<String> holder) {
         boolean isNew = holder.isPresent() && !holder.equals(awaitedHolder);

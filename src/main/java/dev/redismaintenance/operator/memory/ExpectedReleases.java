@@ -16,9 +16,9 @@ import java.util.Optional;
 public record ExpectedReleases(Map<String, Optional<Instant>> underWaySince) {
 
     /**
-     * A release counts as near for at most this long. client-go does not report the refusals that it retries, so a
-     * drain tool that evicts one pod after the other is blocked meanwhile. Cluster API allows ten seconds for all pods
-     * of a worker ({@code EvictPods} in its {@code drain.go}).
+     * For at most this long, the webhook tells a client to retry a refused eviction by itself. client-go does that
+     * silently, so a drain tool that evicts one pod after the other is blocked meanwhile. Cluster API allows ten
+     * seconds for all pods of a worker ({@code EvictPods} in its {@code drain.go}).
      */
     public static final Duration PATIENCE = Duration.ofSeconds(7);
 
@@ -26,7 +26,11 @@ public record ExpectedReleases(Map<String, Optional<Instant>> underWaySince) {
         underWaySince = Map.copyOf(underWaySince);
     }
 
-    /** @param underWay by pod name, true if the pod's maintenance waits for nothing slow */
+    /**
+     * Returns an updated copy. A pod keeps its start time for as long as its maintenance advances quickly.
+     *
+     * @param underWay by pod name, true if the pod's maintenance waits for nothing slow, such as a replica's full sync
+     */
     public ExpectedReleases next(Map<String, Boolean> underWay, Instant now) {
         Map<String, Optional<Instant>> next = new HashMap<>();
         underWay.forEach((pod, quick) -> next.put(
@@ -39,8 +43,8 @@ public record ExpectedReleases(Map<String, Optional<Instant>> underWaySince) {
     }
 
     /**
-     * Returns whether the pod's release is expected within seconds. An unknown pod counts as near, because the webhook
-     * answers the first eviction before anything is observed, and most pods are healthy.
+     * Returns whether the pod will probably be allowed to stop within seconds. The answer is true for an unknown pod,
+     * because its first eviction arrives before the operator has looked at it, and most pods are healthy.
      */
     public boolean isNear(String pod, Instant now) {
         return underWaySince

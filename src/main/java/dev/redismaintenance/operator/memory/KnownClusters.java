@@ -44,7 +44,10 @@ public final class KnownClusters {
         return ClusterMemory.empty(new ClusterId(++created), holdsLease, failoverResults);
     }
 
-    /** Returns the cluster whose pass works on a pod without a NodeMaintenance. All pods of no known cluster share one pass. */
+    /**
+     * Returns the Redis cluster with which a pod without its own NodeMaintenance is reconciled. All pods whose cluster
+     * is not known yet share one placeholder.
+     */
     public ClusterMemory passOf(String pod) {
         return ofPod(pod).orElse(unassigned);
     }
@@ -81,8 +84,8 @@ public final class KnownClusters {
         List<ClusterMemory> matching = clusters.keySet().stream()
                 .filter(known -> !Collections.disjoint(clusters.get(known).nodes(), nodes))
                 .toList();
-        // If several known clusters have merged, a cluster other than the assumed cluster is kept, because the pass of
-        // that other cluster may be running right now.
+        // Two entries can turn out to be the same Redis cluster. Keep the entry that the caller did not assume, because
+        // another thread may be reconciling that one right now.
         ClusterMemory found = matching.stream()
                 .min(Comparator.comparing(assumed::equals))
                 .orElseGet(() -> clusters.containsKey(assumed) ? unknown() : assumed);
@@ -100,10 +103,9 @@ public final class KnownClusters {
     }
 
     /**
-     * Returns the node IDs that identify the cluster. A server that knows no other node is left out, unless the view
-     * has only such servers. An isolated server appears alone in one observation and together with its old cluster in
-     * another observation. If its ID counted in both, the maintenances would be handed from one pass to the other for
-     * ever.
+     * Returns the node IDs by which the operator recognises this cluster again. A server that knows no other node is
+     * left out, unless there are only such servers. It is seen sometimes alone and sometimes with its old cluster, so
+     * its ID would make the operator move maintenances back and forth between two clusters for ever.
      */
     private static Set<NodeId> identifying(ClusterView view) {
         boolean alone = view.all().stream().allMatch(Member::isolated);

@@ -65,8 +65,8 @@ public final class MaintenanceLog {
                 ConditionList.find(status.getConditions(), ConditionType.Ready).orElseThrow();
         Predicate<Condition> same = known -> known.getReason().equals(ready.getReason())
                 && (decision instanceof Decision.Done || known.getMessage().equals(ready.getMessage()));
-        // A wait appears in the stored status before it has lasted long enough to be logged. Any other state in the
-        // stored status was already logged by the operator process that wrote the status.
+        // Do not log a state that the status already shows, because the operator pod that wrote the status has logged
+        // it. Waits are the exception: they appear in the status at once, but are logged only after some seconds.
         boolean written = !waits
                 && ConditionList.find(resource, ConditionType.Ready)
                         .filter(same)

@@ -32,7 +32,10 @@ public final class NamespaceDeletion {
         return copy;
     }
 
-    /** Returns true once, when it finds that the namespace of a deleted resource is being deleted too. */
+    /**
+     * Checks every few seconds whether the namespace of a deleted NodeMaintenance is being deleted too. Returns true
+     * only for the call that first finds this out.
+     */
     public boolean detect(Kubernetes kubernetes, NodeMaintenance resource, Instant now) throws KubernetesException {
         if (!resource.isMarkedForDeletion() || ending) {
             return false;

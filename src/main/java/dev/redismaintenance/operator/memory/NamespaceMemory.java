@@ -92,12 +92,14 @@ public record NamespaceMemory(
         return new WorkItem.Cluster(name, cluster.orElseThrow());
     }
 
-    /** Returns the item whose pass works on a pod without a NodeMaintenance. */
+    /** Returns the entry of the work queue that reconciles a pod without its own NodeMaintenance. */
     public WorkItem itemOf(String pod) {
         return new WorkItem.Cluster(name, clusters.passOf(pod));
     }
 
-    /** Returns the item whose pass repairs the placement of these pods. */
+    /**
+     * Returns the entry of the work queue that reconciles the Redis cluster of these pods, and repairs its placement.
+     */
     public WorkItem itemOf(List<PodFacts> pods) {
         return itemOf(pods.stream()
                 .map(PodFacts::name)

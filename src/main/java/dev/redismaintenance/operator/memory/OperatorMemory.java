@@ -62,7 +62,7 @@ public final class OperatorMemory {
         return checksDrains;
     }
 
-    /** Keeps the process from taking or renewing any Lease from now on. */
+    /** Prepares the shutdown: this operator pod no longer takes or renews the Leases that lock namespaces. */
     public synchronized void stopTakingLeases() {
         stopping = true;
         all().forEach(memory -> memory.lease().end());

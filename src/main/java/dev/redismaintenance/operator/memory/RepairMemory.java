@@ -22,10 +22,11 @@ public final class RepairMemory {
     private Instant ownChangesUntil = Instant.MIN;
 
     /**
-     * Records an observation that found no disturbance, and returns for how long the cluster has been stable.
+     * Records that the cluster was found healthy, and returns for how long it has been stable. A repair of the
+     * placement starts only in a stable cluster.
      *
-     * @param present the fingerprint of the cluster. A changed fingerprint restarts the time, unless the repair has
-     *     just taken a step
+     * @param present a fingerprint of the cluster's topology. A change restarts the time, unless the repair itself has
+     *     just changed the cluster
      */
     public synchronized Duration rests(String present, Instant now) {
         if (stableSince.isEmpty() || (!present.equals(fingerprint) && now.isAfter(ownChangesUntil))) {

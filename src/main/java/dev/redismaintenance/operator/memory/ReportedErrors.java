@@ -47,10 +47,10 @@ public final class ReportedErrors {
     }
 
     /**
-     * Records that the API server has not accepted a status.
+     * Records that the API server has rejected a write of the status.
      *
-     * @param entering whether the resource asks for maintenance. An ending maintenance continues even if its status is
-     *     refused as invalid, so its events must still be published
+     * @param entering whether the maintenance is taking its pod or worker out of service. If it is ending instead, it
+     *     continues despite an invalid status, so its events must still be published
      */
     public void statusRefused(NodeMaintenanceStatus status, KubernetesException why, boolean entering) {
         statusForbidden = why.refused() ? entering : statusForbidden || why.forbidden();

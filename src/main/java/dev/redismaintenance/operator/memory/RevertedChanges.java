@@ -86,7 +86,8 @@ public final class RevertedChanges {
             this.key = key;
             this.node = s.node();
             this.owned = s.target().map(RevertedChanges::claimedBy).orElse(SlotRanges.NONE);
-            // After a restart of the operator, the stored ProgressRecord shows that the limit was already reached.
+            // The counts are lost when the operator restarts. If the NodeMaintenance says that another program keeps
+            // undoing its changes, start at the limit, so that the operator does not move the slots again.
             if (MaintenanceRequest.of(resource).isStalledBy(Reason.UndoneByOthers)) {
                 refilled.times.addAll(Collections.nCopies(ROUNDS, now));
             }
@@ -113,17 +114,17 @@ public final class RevertedChanges {
     }
 
     /**
-     * Returns the slots that a node has received since the last observation. The slots that the node itself claims are
-     * decisive. While slots move, the cluster view comes from whichever nodes agree at the moment
-     * ({@code ViewBuilder}), and a lagging node still shows slots that have already moved away.
+     * Returns the slots that a node has received since the operator last looked, to detect a program that gives slots
+     * back. Only slots that the node itself claims are included. The other nodes can lag behind during a migration, and
+     * still list slots for it that have already moved away.
      */
     static SlotRanges given(SlotRanges claimedBefore, SlotRanges movedAway, SlotRanges claimed, SlotRanges inView) {
         return claimed.minus(claimedBefore).plus(claimed.common(inView).common(movedAway));
     }
 
     /**
-     * Counts the reverts of the setting and of the label, for one server process in one pod and one generation of the
-     * resource.
+     * Counts how often another program has reset a server setting or removed the pod's maintenance label. The counts
+     * start again when the server, the pod or the spec of the NodeMaintenance changes.
      */
     private record SettingAndLabelCounts(List<Object> key, Counter setting, Counter label) {}
 
@@ -171,10 +172,10 @@ public final class RevertedChanges {
     }
 
     /**
-     * Records the slots that this operator is about to give to the node, so that their arrival does not count as a
-     * revert. That happens when the source of a migration restarts from an older file. The source then imports each
-     * slot of which it still has keys ({@code verifyClusterConfigWithData}). The operator completes that import before
-     * it moves the slot away again.
+     * Records the slots that this operator itself is about to give to the node, so that their arrival is not blamed on
+     * another program. For example, the source of a migration restarts from an older data file, and begins to import
+     * each slot of which it finds keys ({@code verifyClusterConfigWithData} in Redis). The operator completes that
+     * import before it moves the slot away again.
      */
     public void expect(Step step) {
         List<Transfer> transfers = List.of();

@@ -35,8 +35,8 @@ public final class ServerAbsenceTimers {
     }
 
     /**
-     * Returns separate timers for how long this primary has waited for the other copies of its shard. The timers are
-     * separate because only the primary's own maintenance knows what keeps those copies away.
+     * Returns the timers that measure how long this primary has waited for its absent replicas. Each primary has its
+     * own timers, because only its maintenance knows why those replicas are absent.
      */
     public synchronized ServerAbsenceTimers awaitedBy(NodeId primary, Instant now) {
         byPrimary.values().removeIf(times -> times.isOutdated(now));

@@ -44,7 +44,11 @@ public final class SkipRestoreDeadline {
         return over;
     }
 
-    /** Restarts a running deadline, unless this step or this amount of moved data has counted as progress before. */
+    /**
+     * Restarts the deadline because the maintenance has made progress. Repeating the same step is no progress.
+     *
+     * @param sign identifies the progress: a step, or the amount of data that has moved so far
+     */
     public void progress(Object sign, Instant now) {
         if (lastProgress.isPresent() && seen.add(sign)) {
             lastProgress = Optional.of(now);
