@@ -26,7 +26,7 @@ public final class CliCommand {
 
     private CliCommand() {}
 
-    /** Returns the command that sends these words to the servers, which must have pods. */
+    /** Returns a shell command that runs redis-cli or valkey-cli with these arguments in each server's pod. */
     public static String on(Collection<Member> servers, String words) {
         return script(servers, "", true, cli -> cli + " " + words);
     }

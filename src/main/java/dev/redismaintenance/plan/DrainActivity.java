@@ -4,17 +4,18 @@ import java.time.Duration;
 import java.util.Map;
 
 /**
- * Holds what the last check of the automatic drains has observed in a namespace. That check asks no Redis server.
+ * Holds which workers and pods of a namespace somebody is trying to drain, and where the affected pods are now. These
+ * facts come from Kubernetes alone, without asking a Redis server.
  *
- * @param demands the demand for each worker that is to be drained, and for each pod that is to stop
+ * @param demands how actively a program, such as {@code kubectl drain}, is trying to stop each worker or pod
  * @param whereabouts where each pod is, by the UID of the pod's automatic maintenance
  */
 public record DrainActivity(Map<DrainTarget, Demand> demands, Map<String, Whereabouts> whereabouts) {
     public static final DrainActivity NONE = new DrainActivity(Map.of(), Map.of());
 
-    /** The evidence that pods are to be stopped. */
+    /** How the operator knows that somebody wants to stop the pods. */
     public enum Signal {
-        /** The webhook has seen no eviction, so at most a taint announces the drain. */
+        /** Nobody has tried to evict a pod yet. At most a taint on the worker announces the drain. */
         ANNOUNCEMENT,
         /**
          * The draining tool has given up and uncordoned the worker. The maintenance has copied no data, so the operator
@@ -39,7 +40,7 @@ public record DrainActivity(Map<DrainTarget, Demand> demands, Map<String, Wherea
      *
      * @param quiet how long no pod of the maintenance has made progress
      * @param silence the time since the program's last request
-     * @param fruitless how many earlier turns of this worker or pod have ended without an eviction
+     * @param fruitless how many automatic maintenances of this worker or pod have ended without an eviction
      */
     public record Demand(Signal signal, Duration quiet, Duration silence, int fruitless) {}
 
@@ -49,7 +50,7 @@ public record DrainActivity(Map<DrainTarget, Demand> demands, Map<String, Wherea
         HERE,
         /** All pods have left the worker, and some are not scheduled yet. */
         UNPLACED,
-        /** A scale-down has removed all pods that are still in maintenance, and the maintenance would wait for them. */
+        /** A scale-down has removed all pods that are still in maintenance, so waiting for them is useless. */
         SCALED_AWAY,
         /** The pods that are still in maintenance do not exist, and neither does their StatefulSet. */
         DELETED,

@@ -14,7 +14,7 @@ public record EvictionRecord(String pod, Purpose purpose, String uid, Duration a
     public enum Purpose {
         /** The pod must serve on another worker, because its shard has no copy outside the worker in maintenance. */
         MOVE,
-        /** No pod of the cluster may remain on the worker. */
+        /** The pod is evicted because {@code evictPods: Always} asks that no Redis pod remains on the worker. */
         EMPTY,
         /** The pod is evicted so that the scheduler can put it back on its former worker. */
         RETURN,

@@ -22,7 +22,7 @@ public record FailureDomain(String kind, Map<String, String> byWorker) {
      */
     private static final int FEWEST_ZONES = 3;
 
-    /** Returns the zones, if the cluster's pods span enough of them. */
+    /** Returns the grouping of workers by zone, or empty if the cluster's pods run in fewer than three zones. */
     public static Optional<FailureDomain> zones(ClusterView view) {
         Map<String, String> zones = new HashMap<>();
         view.pods()

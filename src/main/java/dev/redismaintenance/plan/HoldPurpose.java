@@ -1,23 +1,23 @@
 package dev.redismaintenance.plan;
 
 /**
- * Tells what the webhook protects when it refuses to let a pod stop. Each {@link Reason} of a maintenance has one of
- * these values.
+ * Tells why it is worth refusing the eviction or update of a pod (holding the pod) while its maintenance is unfinished.
+ * Each status {@link Reason} has one of these values, which helps to decide whether the pod may stop anyway.
  */
 public enum HoldPurpose {
     /**
-     * The hold protects nothing: the reason occurs only when no pod waits, or it shows that there is nothing to hand
-     * over. A pod that the cluster needs is still held.
+     * Refusing to let the pod stop would protect nothing: either nobody is trying to stop it, or its server has nothing
+     * to hand over. A pod whose stop would harm the cluster is still kept running.
      */
     NOTHING,
     /**
-     * The hold protects the data or the service of the pod's own shard. Once the maintenance stalls, a pod that its
-     * shard does not need may stop.
+     * The pod is kept running to protect the data or the availability of its own shard. If the maintenance cannot go on
+     * without a person, the operator lets a pod stop that its shard does not need.
      */
     SHARD,
     /**
-     * The hold protects another operation or the clients, which one more missing server would disturb. Every running
-     * server with data is held.
+     * The pod is kept running because one more missing server would disturb another operation or the clients. This
+     * applies to every running server with data, even to a replica that its shard could do without.
      */
     TURN
 }

@@ -1,14 +1,17 @@
 package dev.redismaintenance.plan;
 
-/** Tells what else goes out of service together with the node of a pod. */
+/** Tells whether a pod's maintenance takes only the pod out of service, or its worker too. */
 public enum MaintenanceScope {
-    /** The pod's worker goes out of service too. It may be shut down as soon as this node is in maintenance. */
+    /**
+     * The pod's worker goes out of service too. A person is allowed to shut it down as soon as this one Redis node
+     * serves nothing.
+     */
     MACHINE,
     /**
-     * The pod is one part of the maintenance of a whole worker. The worker may be shut down when all its nodes are in
-     * maintenance.
+     * The pod is one of several in the maintenance of a whole worker. A person is allowed to shut the worker down only
+     * when none of its Redis nodes serves anything.
      */
     PART,
-    /** Nothing else goes out of service. The pod is recreated on the same or another worker, and serves there. */
+    /** Only the pod goes out of service. It is recreated on the same or another worker, and serves there. */
     MOVE
 }

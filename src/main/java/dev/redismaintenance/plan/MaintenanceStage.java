@@ -2,7 +2,7 @@ package dev.redismaintenance.plan;
 
 /** The progress of a NodeMaintenance. */
 public enum MaintenanceStage {
-    /** A pod of a worker has no NodeMaintenance yet. */
+    /** The maintenance of a whole worker has not yet created the NodeMaintenance for this pod. */
     PENDING,
     /** The maintenance waits for another maintenance of its cluster. */
     QUEUED,
@@ -12,9 +12,9 @@ public enum MaintenanceStage {
     COPYING,
     /** The maintenance counts the keys in its node's slots, or moves the slots away. */
     MOVING_SLOTS,
-    /** The pod serves nothing and may be stopped, but its worker is not released. */
+    /** The pod serves nothing and is safe to stop, but its worker is not yet safe to shut down. */
     VACATED,
-    /** The pod's worker may be shut down. */
+    /** The operator has confirmed that the pod's worker is safe to shut down. */
     RELEASED,
     /** The maintenance is a dry run that has no plan yet. */
     PLANNING,
@@ -34,7 +34,7 @@ public enum MaintenanceStage {
     ENDED;
 
     /**
-     * Returns the stage that a decision shows.
+     * Derives the stage of a maintenance from the reason of its latest decision.
      *
      * @param dryRun whether the maintenance is a dry run. If it became a dry run in the middle of a slot migration,
      *     this is true only once the migration has stopped
@@ -80,8 +80,8 @@ public enum MaintenanceStage {
     }
 
     /**
-     * Returns whether the maintenance has not taken its node out of service yet, and is working on that, stalled or
-     * refused.
+     * Returns whether the maintenance has yet to take its node out of service. That includes a maintenance that is
+     * stalled or was refused.
      */
     public boolean enters() {
         return this != PENDING && this != PLANNED && !returns() && !servesNothing();
@@ -98,7 +98,7 @@ public enum MaintenanceStage {
         return this == STALLED || this == RETURN_STALLED || this == GIVEN_UP;
     }
 
-    /** Returns whether the end of the maintenance was asked for. */
+    /** Returns whether the maintenance was told to end, so that its node is returning to service or has returned. */
     public boolean returns() {
         return this == RETURNING || this == POSTPONED || this == RETURN_STALLED || this == ENDED;
     }

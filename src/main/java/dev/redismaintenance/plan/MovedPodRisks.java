@@ -13,8 +13,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Judges the risks that arise when pods run on other workers than their snapshot recorded. It applies only to a cluster
- * that could lose any one worker before the maintenance.
+ * Checks whether the cluster still survives the loss of any one worker after a maintenance has moved pods to other
+ * workers. The check applies only to a cluster that could survive such a loss before the maintenance.
  *
  * <p>If maintenances overlap, "before" means before the first of them. Each of their snapshots records that state
  * ({@link Placement#afterwards}). The maintenance that ends last is responsible for the result, because only then are
@@ -29,8 +29,8 @@ public final class MovedPodRisks {
     private final Set<NodeId> reserved;
 
     /**
-     * The kinds of failure that the majority of the recorded primaries survived: zones first if they qualify, then
-     * workers.
+     * The kinds of outage that left a majority of the primaries before the maintenance, and should do so afterwards.
+     * These are the loss of a zone, if the cluster could survive it, and the loss of a worker.
      */
     private final List<FailureDomain> domains;
 
@@ -54,8 +54,8 @@ public final class MovedPodRisks {
     }
 
     /**
-     * Returns empty if every pod is on its recorded worker, or if the cluster could not survive the loss of some worker
-     * before the maintenance either.
+     * Returns empty if there is no new risk to check: no pod has changed its worker, or the cluster could not survive
+     * the loss of some worker before the maintenance either.
      */
     public static Optional<MovedPodRisks> of(Situation s) {
         return s.recorded()
@@ -69,7 +69,10 @@ public final class MovedPodRisks {
         return reserved.isEmpty();
     }
 
-    /** Returns the workers that the cluster cannot lose now. The list is empty while other maintenances may still change that. */
+    /**
+     * Returns the workers whose failure would now take the cluster down. The list is empty while other maintenances are
+     * running, because they can still change roles and move pods.
+     */
     public List<WorkerLoss.Risk> risks() {
         return endsLast() ? WorkerLoss.of(s.view()) : List.of();
     }
@@ -87,8 +90,8 @@ public final class MovedPodRisks {
     }
 
     /**
-     * Counts the kinds of failure that would end the majority of the primaries if this node were the primary of its
-     * shard. The kinds are the loss of a zone and the loss of a worker.
+     * Rates how risky it would be to make this node the primary of its shard, from 0 to 2. The result rises by one if
+     * the loss of some worker would leave no majority of the primaries, and by one for the loss of some zone.
      */
     public long exposureWith(Member primary) {
         return domains.stream()
@@ -97,8 +100,9 @@ public final class MovedPodRisks {
     }
 
     /**
-     * A primary that is still in another maintenance is counted on its recorded worker, because that maintenance may
-     * still send the pod back there.
+     * Returns the workers or zones that would have too many primaries if this node were the primary of its shard. A
+     * primary that is still in another maintenance is assumed to be on its original worker, because its pod can still
+     * return there.
      */
     private List<WorkerLoss.Risk> majorityRisksWith(Member primary, FailureDomain domain) {
         Optional<NodeId> shard = s.view().primaryOf(primary.id()).map(Member::id);
@@ -121,7 +125,10 @@ public final class MovedPodRisks {
                 domain);
     }
 
-    /** Returns the worker or zone that would have too many primaries with the recorded roles, if the present roles avoid that. */
+    /**
+     * Explains why the original roles are not restored: returns the worker or zone that would then have too many
+     * primaries. Returns empty if the present roles do not avoid such a risk.
+     */
     public Optional<WorkerLoss.Risk> avoidedRisk() {
         return avoidedRisk(FailureDomain.WORKER).or(() -> avoidedRisk(domains.get(0)));
     }
@@ -146,20 +153,20 @@ public final class MovedPodRisks {
                         .flatMap(m -> majorityRisksWith(m, domain).stream().findFirst()));
     }
 
-    /** Returns whether the node was a primary before. */
+    /** Returns whether the node was a primary with slots before the maintenance. */
     public boolean wasPrimary(Member node) {
         return before.stream()
                 .anyMatch(was -> !was.slots().isEmpty() && nodes.id(was.id()).equals(node.id()));
     }
 
-    /** Returns the present names of the pods that run on other workers. */
+    /** Returns the present names of the pods that have changed their worker since the maintenance began. */
     public List<String> movedPods() {
         return moved().stream()
                 .map(was -> nodes.member(was.id()).orElseThrow().name())
                 .toList();
     }
 
-    /** Says which pods run on other workers. */
+    /** Returns a message like "pod a now runs on worker w2 instead of w1". */
     public String message() {
         List<Position> moved = moved();
         return moved.stream().limit(NAMED).map(this::message).collect(Collectors.joining(", "))

@@ -4,7 +4,8 @@ import dev.redismaintenance.cluster.NodeId;
 import java.util.Set;
 
 /**
- * A deletion, a resize or a scale-down, which waits only for a failover.
+ * Describes a request to delete or resize a pod, or to remove it in a scale-down. The webhook delays such a request
+ * only briefly, so that a replica can take over first.
  *
  * @param removed the nodes whose pods a scale-down removes
  */

@@ -12,8 +12,8 @@ import java.util.Optional;
  *
  * @param denied for each node, the commands that the Redis user may not run
  * @param slotsDenied for each node, the denied commands that only slot migrations need
- * @param overrides the safety checks that must not block
- * @param keyLoss the keys that may be lost for lack of memory
+ * @param overrides the safety checks that a person has told the operator to ignore
+ * @param keyLoss which keys a person is willing to lose if a server that takes over has too little memory
  * @param automatic the facts of an automatic maintenance; empty for a manual maintenance
  */
 public record Permissions(

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Checks whether a worker failure would do more harm because a pod now runs on another worker than its snapshot recorded. */
+/** Checks whether a worker failure would do more harm because a pod has changed its worker during a maintenance. */
 public final class PlacementRisks {
     private PlacementRisks() {}
 
@@ -16,7 +16,8 @@ public final class PlacementRisks {
      * Describes the new risk, if any: copies of the pod's shard share a worker, or that worker's failure leaves no
      * majority of primaries.
      *
-     * @param recorded the recorded placement, which applies again when the node has its role back
+     * @param recorded the roles and workers from before the maintenance. These roles apply again when the maintenance
+     *     ends
      * @param machines the worker on which each pod runs now, by the name of the pod
      */
     public static Optional<String> worse(Placement recorded, Map<String, String> machines) {

@@ -6,8 +6,9 @@ package dev.redismaintenance.plan;
  */
 public enum PodWorkerPresence {
     /**
-     * The pod is kept in maintenance. That also applies on another worker if the pod's slots were migrated. A
-     * NodeMaintenance that a person has created with {@code podName} always has this value.
+     * The pod stays out of service, normally because it is still on the worker in maintenance. A pod whose slots were
+     * migrated keeps this value on another worker too. So does the pod of a NodeMaintenance that a person has created
+     * with {@code podName}.
      */
     HERE,
     /**

@@ -16,7 +16,7 @@ import java.util.Set;
  * @param failover a failover in the namespace whose result is not visible yet
  * @param repeatedCopies the primaries that begin full copies again and again
  * @param lostKeys the primaries that have restarted without most of their keys
- * @param runs the processes of the pod's server that its maintenances have seen and stored
+ * @param runs the Redis server processes that the operator has seen in the pod during its maintenances
  */
 public record RememberedFacts(
         Reverted reverted,
@@ -40,7 +40,8 @@ public record RememberedFacts(
     public record LostKeys(String pod, long before, long after) {}
 
     /**
-     * The changes that another program has reverted twice. The operator does not make them a third time.
+     * Lists the operator's changes that another program, such as a Redis operator, has reverted twice. The operator
+     * does not make them a third time, so that the two programs do not fight for ever.
      *
      * @param slots whether the program keeps giving slots to the node that the operator has emptied
      * @param replicaRole whether the program keeps making the node a replica again
@@ -50,12 +51,12 @@ public record RememberedFacts(
     }
 
     /**
-     * A failover that was requested, and whose result is not visible yet.
+     * Describes a {@code CLUSTER FAILOVER} that was sent, but whose result the servers do not show yet.
      *
      * @param handover the requested step; empty if this process only suspects that an earlier operator process has
      *     requested a failover
      * @param watched the node whose role shows the result
-     * @param serves whether the watched node owns slots after the failover
+     * @param serves whether the watched node will own slots once the failover has succeeded
      * @param denied the server's error if the Redis user may not request the failover
      */
     public record Failover(

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The planned slot migrations.
+ * Lists which slots are to migrate to which primaries, and which slots fit nowhere.
  *
  * @param incoming the bytes that each target node receives
  * @param unplaced the bytes for which no target was found

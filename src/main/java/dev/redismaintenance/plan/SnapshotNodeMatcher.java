@@ -16,7 +16,10 @@ import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 
-/** Finds the nodes of a snapshot in the present cluster. A pod without a volume returns with a new node ID, and perhaps a new name. */
+/**
+ * Matches the nodes that the operator recorded before a maintenance (the snapshot) with the nodes of the present
+ * cluster. Comparing IDs is not enough: a pod without a volume returns with a new node ID, and perhaps a new name.
+ */
 public final class SnapshotNodeMatcher {
     private final Map<NodeId, Member> present = new HashMap<>();
     private final Set<NodeId> added;
@@ -37,7 +40,7 @@ public final class SnapshotNodeMatcher {
         added = newcomers.stream().map(Member::id).collect(Collectors.toSet());
     }
 
-    /** Returns the members that have joined since the snapshot, and have replaced no recorded node. */
+    /** Returns the nodes that have joined the cluster during the maintenance, and do not replace an earlier node. */
     public Set<NodeId> added() {
         return added;
     }
@@ -47,12 +50,15 @@ public final class SnapshotNodeMatcher {
         return Optional.ofNullable(present.get(recorded));
     }
 
-    /** Returns the ID that the recorded node has now. */
+    /** Translates a node ID from before the maintenance into the ID of the node that has replaced it, if any. */
     public NodeId id(NodeId recorded) {
         return member(recorded).map(Member::id).orElse(recorded);
     }
 
-    /** A spare that was just detached knows no other node. It still counts as a member if a primary knows it. */
+    /**
+     * Returns whether the node belongs to the cluster. A node that the operator has just reset with
+     * {@code CLUSTER RESET} knows no other node, but is still a member if some primary knows it.
+     */
     private static boolean isMember(Member node, ClusterView view) {
         return !node.isolated()
                 || view.voters().anyMatch(primary -> primary.row(node.id()).isPresent());

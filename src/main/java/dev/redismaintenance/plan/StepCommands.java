@@ -30,8 +30,8 @@ final class StepCommands {
     private StepCommands() {}
 
     /**
-     * Returns, for each node, the denied commands that are needed to get the cluster from its present state to
-     * {@code after}.
+     * Returns, for each node, the commands that the operator's Redis user lacks in its ACL to bring the cluster into
+     * the state {@code after}.
      */
     static Map<NodeId, List<String>> lacking(Situation s, ClusterView after, Optional<Step> step) {
         if (s.denied().isEmpty()) {
@@ -58,7 +58,8 @@ final class StepCommands {
 
     private static Set<String> of(Step step, ClusterView view) {
         if (step instanceof Step.RecordLoan lent) {
-            // a borrowed spare has to be detached later, when it returns to its former role or is lent to another shard
+            // a node that the operator borrows as a temporary replica has to leave the shard again later, so the
+            // commands for that are required now
             return commandsToDetach(lent.loan().spare(), view);
         }
         if (step instanceof Step.LetGo letGo) {

@@ -3,7 +3,7 @@ package dev.redismaintenance.plan;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import java.util.List;
 
-/** Lists the pods that may belong to a cluster, and whose servers are certainly not running. */
+/** Lists the pods of a namespace whose Redis servers are certainly not running, and which might be cluster nodes. */
 public record StoppedPods(String namespace, List<PodFacts> all) {
     public static final StoppedPods NONE = new StoppedPods("", List.of());
 

@@ -12,8 +12,8 @@ import java.util.Optional;
  * @param trouble why the pod's server could not be queried
  * @param machine the worker that the parent NodeMaintenance names, if this maintenance is part of a worker's
  *     maintenance
- * @param recordedByOthers whether the pod serves, but still has the snapshot of an earlier request. The present request
- *     then has to pass the same checks as a maintenance that begins
+ * @param recordedByOthers whether the pod is in service, but an earlier NodeMaintenance has left its record of roles
+ *     and slots. The present NodeMaintenance must still pass all checks for a new maintenance
  * @param movesFirst whether the pod is a replica on a drained worker that can take over only after it has moved away
  *     from the worker of its primary
  */

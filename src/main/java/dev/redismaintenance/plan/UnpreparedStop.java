@@ -8,8 +8,8 @@ import java.util.Comparator;
 import java.util.Optional;
 
 /**
- * Classifies a server that has stopped without being released, by what the remaining servers report about it. This is a
- * pure function.
+ * Tells how serious it is that a server has stopped without the operator's consent, for example in a crash. The result
+ * depends only on what the remaining servers report.
  */
 public enum UnpreparedStop {
     /** The server has not stopped: its pod is only unready, or only the operator cannot reach it. */
@@ -44,8 +44,8 @@ public enum UnpreparedStop {
         if (!ended && node.filter(view::suspected).isEmpty()) {
             return STILL_RUNS;
         }
-        // a node that announces another address than its pod's cannot be matched, so take a silent primary without a
-        // pod
+        // no node has the pod's address, perhaps because the node announces another one. Assume the worst: the stopped
+        // server is a primary that does not answer and has no known pod
         return node.or(() -> view.voters()
                         .filter(m -> !m.reachable() && m.pod().isEmpty())
                         .findFirst())

@@ -15,9 +15,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds the workers or zones that a cluster cannot lose, because a majority of the primaries or a copy of some shard
- * would not remain. Only the placement counts, not the health of the nodes. A node whose worker is unknown does not
- * count as a copy, and is assumed to share its worker with no other primary.
+ * Finds the workers or zones whose failure would leave no majority of the primaries, or no copy of some shard. The
+ * check looks only at where the nodes run, and ignores their health. A node whose worker is unknown is not treated as a
+ * copy, and is assumed to share its worker with no other primary.
  */
 public final class WorkerLoss {
     private static final int NAMED_PODS = 5;
@@ -74,7 +74,7 @@ public final class WorkerLoss {
                 .toList();
     }
 
-    /** Returns the workers or zones with too many primaries. */
+    /** Returns the workers or zones whose failure would leave no majority of the primaries to elect replicas. */
     public static List<Risk> ofMajority(Collection<Position> nodes, FailureDomain domain) {
         List<Position> voters = nodes.stream().filter(p -> !p.slots().isEmpty()).toList();
         return byDomain(voters, domain).entrySet().stream()
@@ -88,7 +88,7 @@ public final class WorkerLoss {
                 .toList();
     }
 
-    /** Returns a risk for each shard that has all its copies in one domain. */
+    /** Returns a risk for each shard whose primary and replicas all run in the same worker or zone. */
     public static List<Risk> ofCopies(Collection<Position> nodes, FailureDomain domain) {
         Map<NodeId, List<Position>> shards =
                 nodes.stream().collect(Collectors.groupingBy(p -> p.primary().orElse(p.id())));

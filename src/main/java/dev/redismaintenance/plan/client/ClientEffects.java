@@ -11,7 +11,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Tells what applications will notice of a maintenance. The sentences have no counts, so that traffic does not change the status. */
+/**
+ * Describes what applications will notice of a maintenance. The sentences contain no numbers of clients, because the
+ * status would otherwise have to be rewritten whenever a client connects.
+ */
 public final class ClientEffects {
     private final Situation s;
     private final Member target;
@@ -45,7 +48,7 @@ public final class ClientEffects {
                 .toList();
     }
 
-    /** Returns the effects that are known without {@code CLIENT LIST}. */
+    /** Returns the effects on applications that the operator can tell without running {@code CLIENT LIST}. */
     public static List<Effect> of(Situation s) {
         return s.target().stream()
                 .map(target -> new ClientEffects(s, target))

@@ -9,11 +9,11 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Delays the release of a pod while clients may still send commands to it. A release that was already given is never
- * withdrawn because of clients.
+ * Keeps a pod running for a while after it has given up its slots, until the clients have switched to other servers.
+ * Once the operator has allowed the pod to stop, returning clients do not change that.
  *
  * @param limit the longest wait, counted from {@code slotsGone}; zero means no wait
- * @param released whether the stored progress or the pod's label has already said that the pod may stop
+ * @param released whether the operator has already allowed the pod to stop
  */
 public record ClientWait(Duration limit, Instant slotsGone, boolean released) {
     public static final int LONGEST_SECONDS = 3600;
@@ -22,7 +22,10 @@ public record ClientWait(Duration limit, Instant slotsGone, boolean released) {
         return slotsGone.plus(limit);
     }
 
-    /** Returns a wait to use instead of a decision that would release the pod, or empty if the decision stands. */
+    /**
+     * Returns a wait if the decision would let the pod stop although clients might still be using it. Returns empty if
+     * the decision can stand.
+     */
     public Optional<Decision> instead(Decision decision, Member node, StaleClientSearch search, Instant now) {
         boolean releases = (decision instanceof Decision.Done && decision.reason() == Reason.InMaintenance)
                 || decision.reason() == Reason.WaitingForRelease;

@@ -14,13 +14,16 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds the servers on which the operator's own steps can end sharded subscriptions, and tells when no such step is
- * left.
+ * Finds the servers on which a failover or slot migration by the operator will end sharded Pub/Sub subscriptions
+ * ({@code SSUBSCRIBE}). The operator closes the affected connections afterwards, so that the clients subscribe again.
  */
 public final class ShardChannelImpact {
     private ShardChannelImpact() {}
 
-    /** Returns the nodes that have shard channels and whose shard changes by the next step or by a running slot move. */
+    /**
+     * Returns the nodes that have {@code SSUBSCRIBE} clients, and whose shard gets another primary or other slots in
+     * the next step or in a running slot migration.
+     */
     public static Set<NodeId> affected(Situation s, Decision decision) {
         Stream<Member> moving = s.slots().working().stream().flatMap(work -> sources(s.view(), work.transfers()));
         Stream<Member> next = decision instanceof Decision.Act act ? changedBy(s.view(), act.step()) : Stream.empty();
@@ -31,7 +34,10 @@ public final class ShardChannelImpact {
                 .collect(Collectors.toSet());
     }
 
-    /** Returns whether every server has seen the last change, and no further change is under way. */
+    /**
+     * Returns whether the operator's failovers and slot migrations are finished and all servers have seen them, so that
+     * no further subscription will end.
+     */
     public static boolean areOver(Situation s, Decision decision) {
         boolean takesNoStep = decision instanceof Decision.Refuse
                 || decision instanceof Decision.Planned

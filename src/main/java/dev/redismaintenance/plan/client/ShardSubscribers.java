@@ -24,8 +24,9 @@ import java.util.stream.Collectors;
  */
 public record ShardSubscribers(NodeId node, String runId, String shard, Map<Long, Integer> channels) {
     /**
-     * The last commands of a connection that still waits for messages. A connection with any other last command has
-     * unsubscribed, or has noticed that its subscription has ended. Closing that connection could make a write fail.
+     * If one of these is a connection's last command, the client is still waiting for messages, and the connection is
+     * safe to close. After any other command, the client has unsubscribed or has noticed that its subscription has
+     * ended. Closing that connection could make a write fail.
      */
     private static final Set<String> OF_SUBSCRIBERS =
             Set.of("ssubscribe", "subscribe", "psubscribe", "unsubscribe", "punsubscribe", "ping");
@@ -64,7 +65,7 @@ public record ShardSubscribers(NodeId node, String runId, String shard, Map<Long
         return runId.equals(now.runId()) && !shard.equals(shard(now));
     }
 
-    /** Returns the IDs of the connections that have fewer shard channels in the later list, or are not in it. */
+    /** Returns the IDs of the connections that have lost a sharded subscription, or were closed, since this record. */
     public List<Long> reducedIn(ShardSubscribers later) {
         return channels.keySet().stream()
                 .filter(id -> later.channels.getOrDefault(id, 0) < channels.get(id))

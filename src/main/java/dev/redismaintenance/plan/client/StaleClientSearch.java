@@ -25,9 +25,9 @@ import java.util.Set;
  */
 public record StaleClientSearch(
         String runId, Instant since, Instant checked, long redirections, Map<Long, Sighting> sightings) {
-    /** A connection counts as stale for this long after its last command was seen. */
+    /** A connection is still reported as using the wrong server for this long after its last misdirected command. */
     public static final Duration REMEMBERED = Duration.ofSeconds(10);
-    /** The checks see a client twice within this time if the client keeps sending commands. */
+    /** The time that the operator needs to see two commands of a client that keeps using a server without slots. */
     public static final Duration CONFIRMATION = Duration.ofSeconds(3);
 
     private static final Duration IDLE_RESOLUTION = Duration.ofSeconds(1);
@@ -39,8 +39,9 @@ public record StaleClientSearch(
      */
     private static final Duration PER_CONNECTION = Duration.ofNanos(300_000);
     /**
-     * Commands that do not show a stale client. Probes, exporters and slot migrations send them, and a server can
-     * reject them for other reasons than a redirection, such as a missing password.
+     * Commands that do not prove that an application still sends its requests to a server without slots. Probes,
+     * exporters and slot migrations send these commands too, and a server can reject them for other reasons than a
+     * redirection, such as a missing password.
      */
     private static final Set<String> NO_DATA = Set.of(
             "ping",
@@ -90,13 +91,13 @@ public record StaleClientSearch(
         return server.profile().clients().redirections() != redirections;
     }
 
-    /** Returns the search after a check that did not run {@code CLIENT LIST}. */
+    /** Returns a copy that only notes the time of this check, for a check that did not run {@code CLIENT LIST}. */
     public StaleClientSearch unchanged(Instant now) {
         return new StaleClientSearch(runId, since, now, redirections, sightings);
     }
 
     /**
-     * Returns the search after a {@code CLIENT LIST} that ran between the two instants.
+     * Returns a copy that includes the result of a {@code CLIENT LIST}, which ran between {@code from} and {@code to}.
      *
      * @param rejected the connections whose last command is of a kind that the server has rejected
      */
@@ -117,9 +118,9 @@ public record StaleClientSearch(
     }
 
     /**
-     * Returns whether the connection's last command shows a stale client. Metrics exporters also read keys, and are
-     * recognized by the name of their connections. A replica does not redirect the reads of a connection that has sent
-     * {@code READONLY}.
+     * Returns whether the server has answered the connection's last command with a redirection, which shows that the
+     * client uses an outdated slot map. Metrics exporters also read keys, so connections with their name are left out.
+     * A replica does not redirect the reads of a connection that has sent {@code READONLY}.
      */
     private static boolean wasRedirected(ClientConnection connection, NodeReport server) {
         boolean readsHere =
@@ -134,14 +135,16 @@ public record StaleClientSearch(
                 .toList();
     }
 
-    /** Returns whether the checks have covered this much time, and have seen no data command during that time. */
+    /**
+     * Returns whether the operator has watched the server for this long, and has seen no client send it a data command.
+     */
     public boolean isQuietFor(Duration time) {
         return !since.plus(time).isAfter(checked) && !sawAnyWithin(time);
     }
 
     /**
-     * Returns the time of the next check. Checks are frequent just after the node has given up its slots, and while a
-     * connection may turn out to be stale.
+     * Returns when to look again for clients that still use this server. The operator looks often just after the server
+     * has given up its slots, and after a first misdirected command, to see whether a second one follows.
      */
     public Instant nextCheck(ClientActivity activity) {
         if (!activity.hasOtherConnections() && !sawAnyWithin(REMEMBERED)) {

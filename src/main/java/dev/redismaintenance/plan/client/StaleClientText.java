@@ -12,7 +12,10 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** Names stale clients in a message of bounded length. The connections of one address and library count as one client. */
+/**
+ * Writes a message of bounded length about the clients that keep sending commands to a node without slots. Connections
+ * with the same address and client library are named as one client.
+ */
 public final class StaleClientText {
     private static final int MOST_NAMED = 5;
     private static final String OF_LETTUCE =
@@ -42,7 +45,7 @@ public final class StaleClientText {
                 .toList();
     }
 
-    /** The advice comes before the names, because an event keeps only the first 1,000 characters. */
+    /** Puts the advice before the clients' names, because a Kubernetes event keeps only 1,000 characters. */
     public String message(String pod, Function<String, Optional<ClientPod>> podAt) {
         String advice = clients.stream()
                 .map(client -> client.isLettuce() ? OF_LETTUCE : OF_OTHERS)

@@ -3,8 +3,8 @@ package dev.redismaintenance.plan.client;
 /** Holds what a reconciliation knows about the clients that still send data commands to a node without slots. */
 public sealed interface StaleClients {
     /**
-     * Nothing new is known, so the status stays as it is. This keeps two operator processes that check at different
-     * times from writing different statuses.
+     * This reconciliation has no new result, so the condition {@code StaleClients} keeps its value. Otherwise two
+     * operator processes that check at different times would overwrite each other's status.
      */
     record Unchanged() implements StaleClients {}
 

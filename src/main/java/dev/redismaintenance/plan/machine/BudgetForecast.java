@@ -25,8 +25,9 @@ import java.util.stream.Stream;
  */
 public record BudgetForecast(List<PodFacts> pods, List<DisruptionBudget> budgets) {
     /**
-     * Returns the pods of the worker for which the caller has to check whether they can start on another worker. That
-     * matters only if a budget does not allow all pods of the worker at once. One pod of each controller is enough.
+     * Returns the pods for which the caller has to check whether they can start on another worker. A pod that cannot
+     * start uses up its PodDisruptionBudget for the whole drain. That matters only if the budget does not allow all
+     * pods of the worker to be down at once. One pod of each controller is enough.
      */
     public List<PodFacts> toReschedule(String worker) {
         return List.copyOf(budgets.stream()

@@ -2,7 +2,10 @@ package dev.redismaintenance.plan.machine;
 
 import dev.redismaintenance.plan.DrainTarget;
 
-/** One change to the automatic maintenances of a namespace. */
+/**
+ * One change that the operator makes because a drain or an update has begun or ended, such as creating or deleting a
+ * NodeMaintenance.
+ */
 public sealed interface DrainAction {
 
     /** Returns what is done, for the log. */
@@ -24,7 +27,7 @@ public sealed interface DrainAction {
      * Deletes an automatic NodeMaintenance, which restores the cluster.
      *
      * @param stay whether pods that have moved to other workers stay there
-     * @param fruitless whether the maintenance ends because no pod was evicted during its turn
+     * @param fruitless whether the maintenance ends because nobody evicted a pod while it was first in the queue
      */
     record End(String maintenance, String why, boolean stay, boolean fruitless) implements DrainAction {
         public End(String maintenance, String why, boolean stay) {
@@ -46,7 +49,7 @@ public sealed interface DrainAction {
         }
     }
 
-    /** Removes the stop request that is recorded on the pod, because the request no longer counts. */
+    /** Removes the operator's note that somebody wants to stop this pod, because that drain or update is over. */
     record Withdraw(String pod) implements DrainAction {
 
         @Override
@@ -55,7 +58,10 @@ public sealed interface DrainAction {
         }
     }
 
-    /** Removes the note that a person has declined the maintenance, because the cordon has ended. */
+    /**
+     * Forgets that a person has deleted the worker's automatic maintenance. The worker is uncordoned now, so its next
+     * drain starts a maintenance again.
+     */
     record Forget(String machine) implements DrainAction {
 
         @Override

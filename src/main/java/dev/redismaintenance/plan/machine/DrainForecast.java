@@ -19,9 +19,9 @@ import java.util.stream.Stream;
 public record DrainForecast(String worker, Outcome outcome, Reason reason, String message) {
     /** The outcomes are sorted from the worst to the best. */
     public enum Outcome {
-        /** The drain is held until a person acts. */
+        /** The operator would block the drain until a person fixes the cause. */
         REFUSED,
-        /** The drain is held by something that may end by itself. */
+        /** The drain would have to wait for something that can end without a person. */
         WAITS,
         /** The drain succeeds after the operator has copied data. */
         COPIES,
@@ -34,7 +34,8 @@ public record DrainForecast(String worker, Outcome outcome, Reason reason, Strin
     public static DrainForecast of(WorkerSituation s) {
         Decision decision = WorkerPlanner.enter(s, true).get(0);
         if (decision instanceof Decision.Refuse) {
-            // a safety check can also refuse for a cause that ends by itself, such as a new cluster without copies yet
+            // a refusal by a safety check is forecast as a wait, because its cause can end by itself. For example, the
+            // replicas of a new cluster may not be in sync yet
             boolean mayPass = decision.reason() == Reason.GateRefused || new Trouble(decision.reason(), "").passes();
             return new DrainForecast(
                     s.kubernetesNode(),
@@ -42,7 +43,7 @@ public record DrainForecast(String worker, Outcome outcome, Reason reason, Strin
                     decision.reason(),
                     decision.message());
         }
-        // a real maintenance would take the steps up to the simulated wait, and would then wait too
+        // the simulation of a pod has stopped at a wait, so a real drain would have to wait there too
         Optional<WorkerRehearsal.One> waits = s.stops().stream().findFirst();
         if (waits.isPresent()) {
             Decision end = waits.get().rehearsal().end();
@@ -95,8 +96,8 @@ public record DrainForecast(String worker, Outcome outcome, Reason reason, Strin
     }
 
     /**
-     * Returns the forecast for the case that no maintenance can begin. If this forecast already holds the drain, its
-     * own cause is kept.
+     * Turns the forecast into a refusal, because the given problem keeps any maintenance from beginning. A forecast
+     * that already predicts a blocked drain keeps its own cause.
      */
     public DrainForecast refusedBy(Trouble trouble) {
         return isHeld() || outcome == Outcome.NO_CLUSTER_NODE
@@ -109,7 +110,9 @@ public record DrainForecast(String worker, Outcome outcome, Reason reason, Strin
         return outcome != Outcome.NO_CLUSTER_NODE && other.outcome.compareTo(outcome) < 0 ? other : this;
     }
 
-    /** Returns the refusal or the wait for a maintenance that cannot go on because of this forecast. */
+    /**
+     * Turns the forecast of a blocked drain into a decision: a refusal if a person has to act, and otherwise a wait.
+     */
     public Decision hold(String text) {
         return outcome == Outcome.REFUSED ? Decisions.refuse(reason, text) : Decisions.wait(reason, text);
     }

@@ -31,7 +31,7 @@ public final class DrainPlanner {
      */
     public static final Duration AWAY = Duration.ofMinutes(15);
 
-    /** Stands for the time since the last maintenance of a worker that has never had a maintenance. */
+    /** The value to use as "time since the last maintenance" for a worker that has never had one. */
     public static final Duration NEVER = Duration.ofDays(1);
 
     /**
@@ -41,9 +41,9 @@ public final class DrainPlanner {
     static final Duration RECREATION_TIME = Duration.ofSeconds(30);
 
     /**
-     * The pause between two maintenances of a worker. When a person deletes an automatic maintenance, the operator sees
-     * the deletion before the note that the person has declined the maintenance. Without the pause, the operator would
-     * create the maintenance again.
+     * The shortest time between two automatic maintenances of a worker. A person can reject such a maintenance by
+     * deleting it, but the operator sees the deletion before the note that records the rejection. Without this pause,
+     * the operator would create the maintenance again at once.
      */
     private static final Duration PAUSE = Duration.ofSeconds(2);
 
@@ -95,7 +95,7 @@ public final class DrainPlanner {
     }
 
     /**
-     * Returns actions that do not depend on each other.
+     * Returns which automatic maintenances to create or delete now. The caller can apply the results in any order.
      *
      * @param declined the workers whose automatic maintenance a person has deleted
      * @param cordonFor how long a cordon must last before a maintenance starts

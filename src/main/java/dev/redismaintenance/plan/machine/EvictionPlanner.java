@@ -46,10 +46,13 @@ public final class EvictionPlanner {
     }
 
     /**
-     * Returns the evictions to record now. An eviction is first recorded when its pod is in maintenance and serves
-     * nothing. The record is renewed while the pod still exists, so that the wait for the eviction does not use up the
-     * time that the recreated pod has to start. An automatic maintenance does not renew the record of a move, because
-     * the age of that record decides how long the eviction is left to the drain.
+     * Returns the evictions that the operator has to record before it sends them. An eviction is first recorded when
+     * its pod serves nothing.
+     *
+     * <p>The time limit for the recreated pod's start is measured from the record. While the old pod still exists, the
+     * record is therefore written again, so that a delayed eviction does not shorten that time. The exception is a pod
+     * that an automatic maintenance moves: there the record's age also tells how long the operator has waited for the
+     * drain to evict the pod.
      */
     public List<Step.EvictPod> toNote(List<Step.EvictPod> wanted) {
         Stream<Step.EvictPod> first = wanted.stream()
@@ -66,8 +69,8 @@ public final class EvictionPlanner {
     }
 
     /**
-     * Turns a decision to evict a pod into the wait that the worker's maintenance reports. The eviction itself is left
-     * to the reconciliation of the pod's cluster. Any other decision is returned unchanged.
+     * Returns the status that the worker's maintenance shows while a pod waits to be evicted. The eviction itself is
+     * sent by the reconciliation of the pod's Redis cluster. A decision that is no eviction is returned unchanged.
      */
     public Decision meanwhile(Decision wanted) {
         Optional<Step.EvictPod> step = stepOf(wanted);
@@ -148,8 +151,8 @@ public final class EvictionPlanner {
                 + cause.map(w -> ": " + w).orElse("");
         boolean scheduled = p.seat().flatMap(PodLocation::machine).isPresent();
         Duration newNodeTime = s.evicting().newNodeTime();
-        // a pod on a new worker may fail its first image pull, so a manual maintenance waits the longer time before it
-        // gives up. An automatic maintenance only reports the problem, and does so sooner for a scheduled pod
+        // a manual maintenance is undone after this limit, so it waits long enough for a new worker and a retried image
+        // pull. An automatic maintenance only reports the problem, so it can do so sooner for a scheduled pod
         Duration limit =
                 s.automatic() && scheduled ? START_TIMEOUT : Collections.max(List.of(START_TIMEOUT, newNodeTime));
         Duration timeout = s.automatic() ? limit.plus(DRAIN_TIME) : limit;
@@ -275,8 +278,8 @@ public final class EvictionPlanner {
     }
 
     /**
-     * Ends the maintenance of a pod that had only moved to this worker during an earlier maintenance, once the pod is
-     * ready on another worker. That pod does not have to return here.
+     * Ends the maintenance of a pod that originally ran elsewhere, and came to this worker only during an earlier
+     * maintenance. Such a pod need not return here, so its maintenance ends once it is ready on another worker.
      */
     Optional<Decision> endVisit(WorkerPod p) {
         return Optional.of(p)
@@ -320,7 +323,7 @@ public final class EvictionPlanner {
         return p.seat().filter(PodLocation::ready).isPresent();
     }
 
-    /** Returns whether the pod's own maintenance is evicting it, because the worker is to be emptied. */
+    /** Returns whether the pod's eviction for {@code evictPods: Always} was requested, but has not happened yet. */
     boolean isEmptying(WorkerPod p) {
         return request(p, Purpose.EMPTY)
                 .filter(e -> s.evicting().always() && stillExists(p, e))

@@ -48,12 +48,12 @@ public record EvictionPolicy(
         returning = Set.copyOf(returning);
     }
 
-    /** Returns whether the eviction of a pod that must move is still left to the drain. */
+    /** Returns whether the operator still waits for the drain to evict the pod, before it evicts the pod itself. */
     public static boolean isLeftToDrain(EvictionRecord move, boolean automatic) {
         return automatic && move.age().compareTo(DRAIN_TIME) < 0;
     }
 
-    /** Returns whether the pod is evicted once all pods are in maintenance. */
+    /** Returns whether {@code evictPods: Always} applies to the pod. A pod without a controller is never evicted. */
     boolean empties(String pod) {
         return always && !unowned.contains(pod);
     }

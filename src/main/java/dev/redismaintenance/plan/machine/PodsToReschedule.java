@@ -26,7 +26,8 @@ public final class PodsToReschedule {
      * @param primary the name of the shard's primary
      * @param anyOf the pods that could move, the best first
      * @param count how many of them must move
-     * @param onReleasedWorker whether the shard has further copies on workers that may go down
+     * @param onReleasedWorker whether the shard has further copies on workers that another maintenance has declared
+     *     safe to shut down
      */
     public record Need(String primary, List<String> anyOf, int count, boolean onReleasedWorker) {
         public Need {
@@ -38,7 +39,7 @@ public final class PodsToReschedule {
      * Returns the moves that the shards on one worker need.
      *
      * @param here the nodes on that worker
-     * @param released the nodes on workers that may go down at any moment
+     * @param released the nodes on workers that another maintenance has declared safe to shut down
      */
     public static List<Need> of(ClusterView view, Set<NodeId> here, Set<NodeId> released) {
         List<Need> needs = new ArrayList<>();

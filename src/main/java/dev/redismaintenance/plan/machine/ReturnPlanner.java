@@ -38,7 +38,8 @@ final class ReturnPlanner {
     }
 
     private static Decision end(WorkerSituation s, WorkerPod p, int left) {
-        // a pod whose maintenance is switched off may be serving again, so the pod must not be evicted
+        // a person has set this pod's NodeMaintenance to mode Off, so the pod could be serving again and must not be
+        // evicted
         Optional<Decision> eviction = p.switchedOff() ? Optional.empty() : new EvictionPlanner(s).evictToReturn(p);
         return eviction.orElseGet(() -> Decisions.act(
                 new Step.EndPod(p.pod()),

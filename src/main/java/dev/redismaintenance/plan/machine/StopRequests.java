@@ -13,15 +13,16 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Decides which of the stop requests that are recorded on pods still count. Nobody tells the operator when a drain is
- * cancelled, so each kind of request has its own rule for when it ends.
+ * Decides whether somebody still wants to stop a pod. Each attempt to evict, update or scale down a pod is noted on
+ * that pod, but nobody tells the operator when a drain is cancelled. Each kind of request therefore has its own rule
+ * for when it expires.
  *
  * <ul>
- * <li>An eviction counts until it has not been repeated for a while. The eviction of a drain also stops counting when
- *     the cordon or the taint is removed, although the maintenance may be kept for the drain's next attempt.</li>
- * <li>An update counts while the pod is outdated, because the StatefulSet controller's pauses between attempts grow to
- *     1,000 seconds. The controller replaces one pod at a time, so only its latest request counts.</li>
- * <li>A scale-down counts while the StatefulSet does not want the pod.</li>
+ * <li>An eviction expires when it has not been repeated for a while. The eviction of a drain also expires when the
+ *     cordon or the taint is removed, although the maintenance may be kept for the drain's next attempt.</li>
+ * <li>An update stays valid while the pod is outdated, because the StatefulSet controller's pauses between attempts
+ *     grow to 1,000 seconds. The controller replaces one pod at a time, so only its latest request is valid.</li>
+ * <li>A scale-down stays valid while the StatefulSet does not want the pod.</li>
  * </ul>
  *
  * @param pods all pods that have opted in to automatic maintenance
@@ -31,15 +32,16 @@ import java.util.Set;
 public record StopRequests(
         List<PodFacts> pods, Set<String> leaving, Map<String, UpdatePlan> updates, Duration requestFor, Instant now) {
     /**
-     * How long a new request of the StatefulSet controller is kept although the StatefulSet does not confirm it. The
-     * controller tries to delete a pod before it writes the new revision to the status of the StatefulSet.
+     * How long the operator keeps its note that the StatefulSet controller wants to delete a pod, although the
+     * StatefulSet shows no update or scale-down. The controller tries to delete a pod before it writes the new revision
+     * to the status of the StatefulSet.
      */
     private static final Duration STATUS_LAG = Duration.ofSeconds(5);
 
     private static final Set<StopRequest.Kind> BY_CONTROLLER =
             Set.of(StopRequest.Kind.Update, StopRequest.Kind.ScaleDown);
 
-    /** A pod with a request that counts. */
+    /** A pod that somebody has tried to stop, with the kind and the time of that attempt. */
     public record Asked(PodFacts pod, StopRequest.Kind kind, Instant at) {
         /** Returns the whole worker for a drain, and only the pod for any other request. */
         public DrainTarget target() {
@@ -54,8 +56,8 @@ public record StopRequests(
     }
 
     /**
-     * Returns the pods whose request has ended. The caller removes these requests, so that they do not count again at
-     * the next cordon or update.
+     * Returns the pods that nobody is trying to stop any more. The caller removes the note of the old attempt from each
+     * pod, so that it is not mistaken for a new attempt at the next cordon or update.
      */
     public List<PodFacts> lapsed() {
         return recorded().stream()

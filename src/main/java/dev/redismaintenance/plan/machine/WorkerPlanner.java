@@ -229,7 +229,10 @@ public final class WorkerPlanner {
         return "applying the changed spec to the NodeMaintenance of pod " + p.pod();
     }
 
-    /** Returns the next decision of each pod that is under way, and of each cluster that can go on. */
+    /**
+     * Returns the next decision for each pod whose maintenance has begun, and for each Redis cluster in which a further
+     * pod can begin.
+     */
     private List<Decision> advance() {
         EvictionPlanner evictions = new EvictionPlanner(s);
         Stream<Decision> underWay = s.parts().stream()
@@ -247,7 +250,8 @@ public final class WorkerPlanner {
                         .thenComparing(d -> d.reason() != Reason.ReplicaNotJoined))
                 .toList();
         if (!s.automatic() && !s.begun()) {
-            // a manual maintenance begins only after all keys are counted, because a count may still lead to a refusal
+            // a manual maintenance must change nothing if it is refused. It therefore first counts the keys of all
+            // slots that have to migrate, because they might not fit into the other primaries
             List<Decision> refusals = all.stream()
                     .filter(Decision.Refuse.class::isInstance)
                     .limit(1)
@@ -264,8 +268,8 @@ public final class WorkerPlanner {
     }
 
     /**
-     * Orders the decisions: first the steps, then the refusals, which need a person, then the waits for a turn, which
-     * matter to other workers, and last all other waits.
+     * Ranks a decision by its use for the worker's status, which shows the first one. Steps come first, then refusals,
+     * which need a person, then waits for another maintenance, and last all other waits.
      */
     private static int rank(Decision decision) {
         if (decision instanceof Decision.Wait) {
@@ -283,15 +287,15 @@ public final class WorkerPlanner {
             return Stream.empty();
         }
         Optional<Decision> stop = stop(cluster.rehearsal());
-        // while a replica is copying, a refusal or wait of the next pod is not reported: the rehearsal does not
-        // simulate the end of the copy, which may be all that the next pod needs
+        // while a replica is still loading its shard, do not report that the next pod is blocked. The simulation does
+        // not foresee the end of that copy, which could be all that the next pod needs
         boolean copying =
                 begun.stream().anyMatch(p -> p.stage() == MaintenanceStage.COPYING && !p.hasLeft(s.kubernetesNode()));
         if (stop.isPresent() && !copying) {
             return stop.stream();
         }
-        // a drain still starts the pods that need at most a failover, because a primary may be waiting for its replica
-        // to move off this worker
+        // even if some pod is blocked, an automatic maintenance starts the pods that need at most a failover. The
+        // blocked pod could be a primary that waits for its replica to move off this worker
         return cluster.rehearsal().next().stream()
                 .filter(one -> stop.isEmpty() || (s.automatic() && one.quick()))
                 .map(this::begin);
@@ -309,8 +313,8 @@ public final class WorkerPlanner {
     }
 
     private Optional<Decision> underWay(WorkerPod p, boolean dryRun) {
-        // a pod whose return to service is postponed waits for the pods that still have to be evicted, so these pods
-        // must not wait for it
+        // avoids a deadlock: a pod that has left this worker can postpone its return to service until the other pods
+        // are evicted, so those pods must not wait for it
         boolean rests = !p.ending() || p.stage() == MaintenanceStage.POSTPONED;
         if (!p.begun() || p.stage().servesNothing() || (p.hasLeft(s.kubernetesNode()) && rests)) {
             return Optional.empty();
@@ -352,8 +356,8 @@ public final class WorkerPlanner {
     }
 
     /**
-     * Returns the refusal or the wait that keeps the cluster's pods from beginning. A wait that would come only after
-     * other steps or other pods is ignored, because the waiting pod checks again when its turn comes.
+     * Returns why the cluster's pods on this worker cannot begin their maintenance, according to the simulation. A wait
+     * that comes only after other steps or other pods is ignored, because the waiting pod checks again by then.
      */
     private Optional<Decision> stop(WorkerRehearsal cluster) {
         Optional<WorkerRehearsal.One> stop = cluster.stop();
@@ -375,8 +379,8 @@ public final class WorkerPlanner {
     }
 
     /**
-     * Returns the decision to count keys if a rehearsal needs the count. Even a dry run really counts the keys, because
-     * the later steps depend on the result.
+     * Returns the step that counts the keys in a node's slots, if the simulation cannot plan a slot migration without
+     * their sizes. Even a dry run really counts the keys, because the later steps depend on the result.
      */
     private Optional<Decision> counting() {
         return s.stops().stream().flatMap(one -> counting(one).stream()).findFirst();
@@ -484,8 +488,8 @@ public final class WorkerPlanner {
     }
 
     /**
-     * Waits while no pod serves anything, but the maintenance of some pod has not yet confirmed that the worker may
-     * stop.
+     * Keeps the worker's maintenance from finishing while a pod serves nothing, but the pod's own NodeMaintenance has
+     * not yet confirmed that the worker is safe to shut down.
      */
     private Optional<Decision> awaitRelease() {
         return s.parts().stream()
@@ -498,8 +502,8 @@ public final class WorkerPlanner {
     }
 
     /**
-     * Refuses to release the worker while the maintenance of an unscheduled pod is stalled. The pod's volume may still
-     * be on this worker, and the pod's maintenance stalls if the cluster needs that volume.
+     * Refuses to declare the worker safe to shut down while an unscheduled pod's maintenance needs a person. That pod's
+     * volume could still be on this worker, and could hold the last copy of a shard.
      */
     private Optional<Decision> refuseForVolumes() {
         return s.parts().stream()
@@ -525,7 +529,9 @@ public final class WorkerPlanner {
                 Reason.InMaintenance, nodes + "; " + open + unowned() + ignored() + stalledElsewhere(), List.of());
     }
 
-    /** An automatic maintenance looks only at the pods that have opted in, so its message speaks only for those pods. */
+    /**
+     * Returns "protected " for the messages of an automatic maintenance, which knows only the pods that have opted in.
+     */
     private String kindOfPods() {
         return s.automatic() ? "protected " : "";
     }
@@ -541,8 +547,8 @@ public final class WorkerPlanner {
     }
 
     /**
-     * A pod that has moved to another worker does not keep this worker from being serviced. If the pod's maintenance is
-     * stalled, the worker's status still names the cause.
+     * Returns a remark for the worker's status if a pod has moved to another worker, and its maintenance needs a person
+     * there. Such a pod does not keep this worker from being shut down.
      */
     private String stalledElsewhere() {
         return s.parts().stream()

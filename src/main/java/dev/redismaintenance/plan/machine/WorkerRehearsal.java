@@ -55,15 +55,16 @@ public record WorkerRehearsal(List<One> parts, boolean moveTogether) {
             .thenComparingInt(WorkerRehearsal::leastSurvived)
             .thenComparing(Comparator.comparingLong(WorkerRehearsal::bytes).reversed());
 
-    /** The facts and the request of one node. */
+    /** A Redis node on the worker whose maintenance is to be simulated, with the input for that simulation. */
     public record Candidate(Situation situation, Request request) {
         private boolean replica() {
             return situation.target().filter(t -> t.role() == Role.REPLICA).isPresent();
         }
 
         /**
-         * Sorts the nodes that do not answer first, and among them the primaries first. The refusal for a silent node
-         * names the real cause, whereas the refusal for another node would only name a consequence.
+         * Returns a sort key that puts unreachable primaries first, and then other unreachable nodes. The simulation
+         * stops at the first refusal. For an unreachable node that refusal names the real cause, whereas for a healthy
+         * node it would only name a consequence.
          */
         private int urgency() {
             return situation
@@ -84,7 +85,9 @@ public record WorkerRehearsal(List<One> parts, boolean moveTogether) {
             this(pod, rehearsal, false);
         }
 
-        /** Returns whether the node ends up serving nothing. The worker may still wait for other nodes. */
+        /**
+         * Returns whether the simulation takes this node out of service, even if other nodes of the worker still serve.
+         */
         boolean arrives() {
             return rehearsal.end() instanceof Decision.Done || rehearsal.end().reason() == Reason.WaitingForRelease;
         }
@@ -104,7 +107,7 @@ public record WorkerRehearsal(List<One> parts, boolean moveTogether) {
                     || rehearsal.steps().stream().anyMatch(step -> step.step() instanceof Step.MoveSlots);
         }
 
-        /** Returns the step that counts keys, if the rehearsal cannot go on without that count. */
+        /** Returns the step that counts the keys in the node's slots, if the simulation needs their sizes to go on. */
         public Optional<Step.CountSlots> neededCount() {
             return rehearsal.end() instanceof Decision.Act act && act.step() instanceof Step.CountSlots count
                     ? Optional.of(count)
@@ -112,8 +115,9 @@ public record WorkerRehearsal(List<One> parts, boolean moveTogether) {
         }
 
         /**
-         * Returns this result as it applies to the last pod of an order. If that pod still waits for the release of the
-         * worker, and no other pod is under way or arriving, the wait would never end. The wait then becomes a refusal.
+         * Adjusts the result for the pod that is simulated last. An earlier pod can wait for later pods to make the
+         * worker safe to shut down. If the last pod still waits, and no other pod is under way or arriving, the wait
+         * would never end, so it becomes a refusal.
          */
         private One last() {
             Decision end = rehearsal.end();
@@ -146,8 +150,8 @@ public record WorkerRehearsal(List<One> parts, boolean moveTogether) {
     }
 
     /**
-     * Returns a copy in which the pods may move at the same time. This suits a drain, which evicts all these pods
-     * anyway.
+     * Returns a copy that allows the pods to move to other workers at the same time, instead of one by one. This suits
+     * a drain, which evicts all these pods anyway.
      */
     public WorkerRehearsal movingTogether() {
         return new WorkerRehearsal(parts, true);
@@ -165,8 +169,8 @@ public record WorkerRehearsal(List<One> parts, boolean moveTogether) {
         List<Candidate> byPrimaries = candidates.stream().sorted(primariesFirst).toList();
         WorkerRehearsal plain = inOrder(byPrimaries);
         if (plain.parts().stream().allMatch(One::quick)) {
-            // no other order copies less or keeps more voting primaries, and the cost of trying the other orders grows
-            // with the square of the number of pods
+            // every pod needs at most a failover, so no other order can be better. Trying the other orders would cost
+            // time that grows with the square of the number of pods
             return plain;
         }
         Set<String> quick = byPrimaries.stream()
@@ -185,9 +189,9 @@ public record WorkerRehearsal(List<One> parts, boolean moveTogether) {
     }
 
     /**
-     * Returns the pods that may begin now. The pods at the start of the order that need at most a failover begin
-     * together. With {@code moveTogether} this applies to the pods that move, and otherwise to the pods that do not
-     * move. Any other first pod begins alone.
+     * Returns the pods whose maintenance can begin now. Pods at the start of the order that need at most a failover
+     * begin together: those that move to another worker if {@code moveTogether} is set, and otherwise those that stay.
+     * If the first pod is not of that kind, it begins alone.
      */
     List<One> next() {
         List<One> quick = parts.stream()
@@ -240,17 +244,14 @@ public record WorkerRehearsal(List<One> parts, boolean moveTogether) {
     }
 
     /**
-     * Returns whether this order migrates slots or is refused. Moving a pod to another worker and handing its shard
-     * over is then the safer way, because the cluster keeps all its voting primaries.
+     * Returns whether the simulated maintenance has to migrate slots, or is refused. In both cases it is better to move
+     * a pod to another worker and fail over to it, because the cluster keeps all its primaries that way.
      */
     public boolean movesSlotsOrFails() {
         return parts.stream().anyMatch(One::movesSlots) || refused();
     }
 
-    /**
-     * Returns whether some pod needs no slot migration in this rehearsal, but would need a slot migration in the other
-     * rehearsal.
-     */
+    /** Returns whether this simulated maintenance avoids a slot migration that the other one needs for the same pod. */
     public boolean savesMigrationOf(WorkerRehearsal other) {
         Set<String> migrating =
                 other.parts().stream().filter(One::movesSlots).map(One::pod).collect(Collectors.toSet());
@@ -258,7 +259,9 @@ public record WorkerRehearsal(List<One> parts, boolean moveTogether) {
                 && parts.stream().anyMatch(one -> migrating.contains(one.pod()) && one.arrives() && !one.movesSlots());
     }
 
-    /** Returns whether a spare is borrowed to take over from a primary. */
+    /**
+     * Returns whether the simulation fails over to a spare: a node that the operator borrows as a temporary replica.
+     */
     public boolean promotesSpare() {
         return parts.stream()
                 .map(One::rehearsal)
@@ -268,19 +271,22 @@ public record WorkerRehearsal(List<One> parts, boolean moveTogether) {
                                         .anyMatch(loan -> loan.spare().equals(handover.to()))));
     }
 
-    /** Returns whether a person has to act before the worker can be released. */
+    /** Returns whether the simulation ends in a refusal, so that a person has to act before the worker can stop. */
     public boolean refused() {
         return stop().filter(One::refused).isPresent();
     }
 
-    /** Returns whether a PodDisruptionBudget keeps a shard from being copied or migrated. */
+    /**
+     * Returns whether the simulation stops because a PodDisruptionBudget would refuse a pod's eviction. The operator
+     * copies no data for such an eviction.
+     */
     public boolean awaitsBudget() {
         return stop().map(one -> one.rehearsal().end().reason())
                 .filter(reason -> reason == Reason.BudgetTooSmall || reason == Reason.BudgetsOverlap)
                 .isPresent();
     }
 
-    /** Returns the best rehearsal. In a tie, the earliest in the stream wins. */
+    /** Returns the best of the simulated orders of pods. In a tie, the earliest in the stream wins. */
     private static WorkerRehearsal best(Stream<WorkerRehearsal> several) {
         return several.reduce((a, b) -> BETTER.compare(b, a) > 0 ? b : a).orElseThrow();
     }
@@ -336,7 +342,7 @@ public record WorkerRehearsal(List<One> parts, boolean moveTogether) {
                 .findFirst();
     }
 
-    /** Returns the first of these pods whose last attempt was refused. */
+    /** Returns the first of these pods whose latest simulation ended in a refusal. A pod can be simulated twice. */
     Optional<One> refused(Predicate<String> pods) {
         return parts.stream()
                 .filter(one -> pods.test(one.pod()))
@@ -352,7 +358,9 @@ public record WorkerRehearsal(List<One> parts, boolean moveTogether) {
         return parts.stream().filter(One::arrives).count();
     }
 
-    /** Returns how many failures the cluster survives at the worst moment. */
+    /**
+     * Returns how many further failures the cluster would survive at the riskiest step of the simulated maintenance.
+     */
     int leastSurvived() {
         return parts.stream()
                 .flatMap(one -> Stream.concat(

@@ -17,8 +17,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Tells what a cluster loses if a pod stops now, without a handover. The cost counts as low only if the servers or the
- * state of the container prove it.
+ * Tells what a cluster loses if a pod stops now, without a handover. A stop is rated as harmless only if the servers'
+ * reports or the state of the container prove that.
  */
 public enum DeletionCost {
     /**
@@ -65,7 +65,7 @@ public enum DeletionCost {
         return own.isHarmless() && endangeredPrimary(s).isPresent() ? PRIMARY_CRASH : own;
     }
 
-    /** Returns the cost of another pod, whose server is stopped. */
+    /** Returns what the cluster would lose if this pod, whose server is already stopped, were deleted. */
     static DeletionCost ofStopped(Situation s, PodFacts pod) {
         List<Member> shards = shardOf(s.view(), s.view().ofPod(pod.name()))
                 .orElseGet(() -> s.view().voters().toList());
@@ -99,13 +99,17 @@ public enum DeletionCost {
                 && (!s.begun() || alone);
     }
 
-    /** Returns whether each shard whose data the pod may hold is served by another pod that is not about to stop. */
+    /**
+     * Returns whether the cluster can do without this pod's data: each shard that the pod could belong to has a working
+     * primary that is not about to stop.
+     */
     private static boolean areShardsServed(Situation s) {
         return areServed(s, possibleShards(s));
     }
 
     /**
-     * Returns whether some shard whose data the pod may hold has no other server that answers and is not about to stop.
+     * Returns whether the pod could hold the last copy of a shard, because no other server of that shard answers and is
+     * going to keep running.
      */
     public static boolean mayHaveLastCopy(Situation s) {
         return s.view().blind() || shardsWithoutCopy(s).findAny().isPresent();
@@ -118,8 +122,9 @@ public enum DeletionCost {
     }
 
     /**
-     * Returns a primary with a failing disk and no other replica, which may exit when this pod returns with a new
-     * address. A primary that still accepts writes counts only if this pod is its replica.
+     * Returns a primary that could crash if this pod restarts. When a pod returns with a new address, every server has
+     * to save {@code nodes.conf}, and a server with a failing disk can exit. Only primaries without another replica are
+     * returned. One that still accepts writes is returned only if this pod is its replica.
      */
     static Optional<Member> endangeredPrimary(Situation s) {
         return s.view()
@@ -140,8 +145,9 @@ public enum DeletionCost {
     }
 
     /**
-     * Returns the primaries of the shards whose data the pod may hold. A node whose shard is unknown, such as a primary
-     * that was replaced in an election, may hold any shard, unless a snapshot names its slots.
+     * Returns the primaries of the shards whose data could be in this pod. The cluster forgets the shard of a primary
+     * that was replaced in an election. Unless the maintenance has recorded the node's slots, all shards are returned
+     * for such a node.
      */
     private static List<Member> possibleShards(Situation s) {
         return shardOf(s.view(), s.target())
@@ -232,9 +238,9 @@ public enum DeletionCost {
     }
 
     /**
-     * Returns the cost for a primary without slots. A node that has given its slots away still redirects clients. Any
-     * empty node may also be about to receive slots, unless it is in maintenance. If a node in maintenance does not
-     * answer, it is enough that other primaries serve its former slots.
+     * Returns what is lost if a primary without slots stops. Such a node is not always useless: it redirects the
+     * clients of its former slots, and unless it is in maintenance, it could be about to receive slots. If a node in
+     * maintenance does not answer, its stop is harmless as long as other primaries serve its former slots.
      */
     private static DeletionCost ofEmpty(Situation s, Member node) {
         if (s.mark().filter(mark -> !mark.open()).isPresent()) {
@@ -291,7 +297,7 @@ public enum DeletionCost {
         Replication own = source.replication();
         Replication copied = copy.get().replication();
         boolean sameStream = own.streamId().isPresent() && own.streamId().equals(copied.streamId());
-        // a replica that has never had a stream reports the offset 1
+        // a replica that has never been connected to a primary reports the offset 1, which is not ahead of 0
         boolean behind = Math.max(own.offset(), 1) < copied.offset()
                 && !source.setting(Setting.APPEND_ONLY).equals(Optional.of("yes"));
         return !sameStream && (behind || source.keys() == 0);

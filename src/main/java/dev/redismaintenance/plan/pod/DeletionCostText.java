@@ -2,7 +2,7 @@ package dev.redismaintenance.plan.pod;
 
 import dev.redismaintenance.plan.Situation;
 
-/** Says what a cluster needs a pod for, as a clause after "because". */
+/** Explains why a pod must not stop. The text completes a message like "pod a must not stop yet, because ...". */
 public final class DeletionCostText {
 
     private DeletionCostText() {}

@@ -40,8 +40,8 @@ public final class DeletionPlanner {
     }
 
     /**
-     * Returns whether the server has stopped without slots. The operator then joins the restarted server to the
-     * cluster, as it does after an eviction.
+     * Returns whether the failover has succeeded and the server has stopped since. What remains is to join the
+     * restarted server to the cluster, as after an eviction.
      */
     boolean isOver() {
         return deletion.phase() == Phase.STOPPED && s.begun() && !isPrimary();
@@ -58,7 +58,7 @@ public final class DeletionPlanner {
                 .isPresent();
     }
 
-    /** Returns whether an earlier maintenance may make the pod a primary at any moment. */
+    /** Returns whether an earlier maintenance is returning this pod to service, and could promote it at any moment. */
     public boolean mayBePromoted() {
         return s.mark().filter(mark -> mark.open()).isPresent()
                 && s.target().filter(Member::reachable).isPresent();
@@ -66,7 +66,7 @@ public final class DeletionPlanner {
 
     /**
      * Returns the replica that is in sync and can take over. As a last resort, this can be a replica that is also about
-     * to stop. The webhook holds that replica again once it is the primary.
+     * to stop. Once that replica is the primary, the webhook refuses its eviction again.
      */
     public Optional<Member> replacement() {
         Set<NodeId> gone = new HashSet<>(s.released());
@@ -83,7 +83,10 @@ public final class DeletionPlanner {
         return !pod.leave().drainable() || (!deletion.removed().isEmpty() && awaitsUpdate(pod));
     }
 
-    /** The StatefulSet controller updates no pod before its scale-down is over ({@code updateStatefulSet}). */
+    /**
+     * Returns whether a rolling update is waiting to replace the pod. Such a pod outlives a scale-down, because the
+     * StatefulSet controller updates no pod before its scale-down is over ({@code updateStatefulSet}).
+     */
     private static boolean awaitsUpdate(PodFacts pod) {
         return pod.leave()
                 .request()
@@ -92,8 +95,8 @@ public final class DeletionPlanner {
     }
 
     /**
-     * Returns a replica that no scale-down or update is about to stop, and that another maintenance will bring back
-     * into service.
+     * Returns a replica of this primary that is in another maintenance, and so could take over once that maintenance
+     * ends. Replicas that a scale-down or an update is about to stop are left out.
      */
     public Optional<Member> replicaInMaintenance() {
         return s.target().filter(Member::voter).stream()
@@ -106,7 +109,7 @@ public final class DeletionPlanner {
                 .findFirst();
     }
 
-    /** Returns the decision if the maintenance cannot begin or go on. */
+    /** Returns why the operator cannot fail over before the pod stops, or empty if nothing prevents that. */
     Optional<Decision> obstacle(String pod) {
         if (deletion.phase() != Phase.WAITING) {
             String what = deletion.phase() == Phase.EXPIRED
@@ -151,12 +154,12 @@ public final class DeletionPlanner {
                 : Optional.empty();
     }
 
-    /** Returns the next decision after the snapshot, if there is no {@link #obstacle}. */
+    /** Returns the failover, or what it has to wait for. The caller must have checked {@link #obstacle} first. */
     Decision next(String pod) {
         if (!isPrimary()) {
             return Decisions.wait(Reason.WaitingForRelease, "pod " + pod + " owns no slot, and may be stopped");
         }
-        // two failovers at a time fail (measured)
+        // wait for another node's failover to end, because two simultaneous failovers fail (measured)
         if (s.takeovers().stream()
                 .anyMatch(other -> other.from().isPresent() && other.to().isEmpty())) {
             return Decisions.wait(Reason.WaitingForHandover, "somebody else's failover is under way");

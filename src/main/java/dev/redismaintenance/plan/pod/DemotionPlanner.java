@@ -83,7 +83,7 @@ final class DemotionPlanner {
                 "become a replica of " + target.name() + " and take over its shard");
     }
 
-    /** Runs the checks before the first change. Returns empty if the gates pass. */
+    /** Runs the safety checks before the maintenance changes anything. Returns empty if they pass. */
     Optional<Decision> admit() {
         Way way = way();
         return diskFull(way).or(() -> admit(way)).or(() -> budget(way));
@@ -104,8 +104,8 @@ final class DemotionPlanner {
                 Decision own = way == Way.AWAIT_REPLICA
                         ? await()
                         : new Decision.Refuse(Reason.NoEligibleReplica, noCandidateMessage(), verdicts);
-                // a replica outside the cluster needs a person, so a wait for another maintenance must not hide that
-                // refusal
+                // if the replica has restarted empty outside the cluster, only a person can help. Report that, instead
+                // of a wait for another maintenance
                 yield Decisions.blocked(GatePhase.NO_ELIGIBLE_REPLICA, verdicts, Reason.GateRefused)
                         .filter(gate ->
                                 gate.reason() != Reason.WaitingForTurn || own.reason() != Reason.ReplicaNotJoined)
@@ -114,7 +114,10 @@ final class DemotionPlanner {
         };
     }
 
-    /** Returns the next step after the pod is marked, or empty if the node has no slots left to give up. */
+    /**
+     * Returns the next step that takes slots from the primary, or empty if none is left. The pod must already have its
+     * maintenance label.
+     */
     Optional<Decision> next() {
         Way way = way();
         return awaitFailedNode(way)
@@ -125,7 +128,7 @@ final class DemotionPlanner {
 
     /**
      * Keeps the operator from copying data for an eviction that a PodDisruptionBudget would refuse anyway. This does
-     * not apply if a person has chosen the way with {@code demoteNode}.
+     * not apply if a person has chosen between a failover and a slot migration with {@code demoteNode}.
      */
     private Optional<Decision> budget(Way way) {
         return s.automatic()
@@ -135,8 +138,9 @@ final class DemotionPlanner {
     }
 
     /**
-     * Makes a node that was promoted during its maintenance wait for the failed primary, unless a failover is possible.
-     * The other ways copy the whole shard from this node, which may be the only copy.
+     * Waits for a failed primary to return, if this node was elected in its place during the maintenance and has no
+     * replica to fail over to. The alternatives would copy the whole shard from this node, which could be the only
+     * copy.
      */
     private Optional<Decision> awaitFailedNode(Way way) {
         boolean couldHandOver =
@@ -150,8 +154,8 @@ final class DemotionPlanner {
         return switch (way) {
             case HANDOVER -> Optional.of(handOver(replacement().orElseThrow()));
             case AWAIT_REPLICA -> Optional.of(await());
-            // Automatic replica migration is switched off on the replicas first. With the spare, the shard has a
-            // surplus replica, which the servers would move to a shard without a replica.
+            // First switch cluster-allow-replica-migration off on the shard's replicas. The borrowed node gives the
+            // shard an extra replica, and Redis would otherwise move one to a shard that has none.
             case SPARE -> Pin.replicasOf(s, target).or(standIn::next);
             case SLOTS -> slotsOut().move().map(this::explainRefusal);
             case NONE -> Optional.of(Decisions.refuse(Reason.NoEligibleReplica, noCandidateMessage()));
@@ -217,11 +221,14 @@ final class DemotionPlanner {
                         || UpdateAdvice.withLowerLimit(s.view(), target).isEmpty())) {
             return Way.SLOTS;
         }
-        // RedundancyKept then refuses the failover and gives the reason.
+        // The failover leaves too few copies, so the safety check RedundancyKept will refuse it and say why.
         return replacement.isPresent() ? Way.HANDOVER : Way.NONE;
     }
 
-    /** Prefers the shard's own replicas to a spare, which must return to its former role later. */
+    /**
+     * Returns the best replica to take over. The shard's own replicas are preferred to a borrowed node, which must
+     * return to its former role later.
+     */
     private Optional<Member> replacement() {
         List<Loan> loans = s.loans();
         return candidates.best(
@@ -233,8 +240,8 @@ final class DemotionPlanner {
     }
 
     /**
-     * Treats available replicas as in sync. The planner waits until they are in sync anyway, so a lagging replica must
-     * not affect the choice of the way.
+     * Returns a view in which all working replicas of the primary are in sync. A failover waits for the replica to
+     * catch up anyway, so a brief lag must not make the planner choose a slot migration or a borrowed node instead.
      */
     private ClusterView inSync(ClusterView view) {
         ClusterView inSync = view;
@@ -265,7 +272,7 @@ final class DemotionPlanner {
                 Reason.GateRefused);
     }
 
-    /** Adds to a refused slot migration why no failover is possible either. */
+    /** Extends the message of a refused slot migration with the reason why no replica can take over either. */
     private Decision explainRefusal(Decision slots) {
         Optional<String> why =
                 slots instanceof Decision.Refuse && request.demoteNode().isEmpty()
@@ -307,9 +314,9 @@ final class DemotionPlanner {
     }
 
     /**
-     * Returns the wait or the refusal while no replica can take over. A replica that is returning to its former worker
-     * pauses that return for every maintenance that waits. A stalled maintenance therefore stays stalled until the
-     * replica has returned, because a wait would block the return.
+     * Returns what the maintenance reports while no replica can take over: a wait, or a refusal if a person has to act.
+     * A maintenance that is already refused stays refused while the primary's replica is moving back to its former
+     * worker. That move pauses for any maintenance that waits, so the two would otherwise wait for each other.
      */
     private Decision await() {
         Decision hold = hold();
@@ -327,8 +334,8 @@ final class DemotionPlanner {
     private Decision hold() {
         return brokenLink()
                 .or(() -> candidates.returning().map(replica -> candidates.awaitReturning()))
-                // a lost replica is reported before an arriving pod, because a pod that arrives empty may belong to any
-                // shard
+                // report a replica that has restarted empty before a pod that is still moving to another worker. If
+                // that pod arrives empty, it could belong to any shard
                 .or(() -> ReplicaReturnWait.unjoined(s, target)
                         .filter(hold -> s.automatic().orElseThrow().moving().isEmpty()))
                 .or(() -> arriving()

@@ -36,14 +36,14 @@ public final class DownNodeRules {
 
     private DownNodeRules() {}
 
-    /** Returns whether the node was down when the snapshot of this maintenance was taken. */
+    /** Returns whether the node was already down when this maintenance began. */
     public static boolean atStart(Situation s) {
         return s.recorded().filter(r -> r.placement().wasDown()).isPresent();
     }
 
     /**
-     * Returns why the maintenance of a pod whose server cannot be read does not begin, or empty if the maintenance may
-     * begin.
+     * Checks whether a maintenance can begin although the operator cannot query the pod's server. Returns the wait or
+     * the refusal, or empty if the maintenance can begin.
      */
     static Optional<Decision> admit(Situation s, Trouble trouble) {
         ClusterView view = s.view();
@@ -76,7 +76,10 @@ public final class DownNodeRules {
         return (replicas.isEmpty() ? "a replica" : replicas) + " has taken over its slots " + primary.slots();
     }
 
-    /** Returns the refusal for a failed node whose shard has no living copy. */
+    /**
+     * Refuses the maintenance of a failed node if no other node of its shard is alive, because the node's volume could
+     * hold the last copy.
+     */
     static Optional<Decision> lastCopy(Situation s) {
         ClusterView view = s.view();
         return s.target()
@@ -115,14 +118,14 @@ public final class DownNodeRules {
         return node.reachable() || !node.failing();
     }
 
-    /** Returns whether the node was down at the start and is still down. */
+    /** Returns whether the node was down when its maintenance began, and is still down. */
     static boolean still(Situation s) {
         return atStart(s) && s.target().filter(s.view()::down).isPresent();
     }
 
     /**
-     * Refuses to move the slots of a node that was down at the start, has returned, and was promoted. The snapshot
-     * lacks the node's settings, and without them the operator could not move the slots back.
+     * Refuses to migrate the slots of a node that was down when its maintenance began, and has since returned and been
+     * promoted. The operator could not record that node's settings, and needs them to move the slots back.
      */
     static Decision withoutSlotMove(Situation s, Decision next) {
         boolean moves = next instanceof Decision.Act act
@@ -139,9 +142,9 @@ public final class DownNodeRules {
     }
 
     /**
-     * Returns whether the maintenance can end without any step on the node. A former primary that has returned becomes
-     * a replica of its successor by itself. The snapshot recorded that node as an empty primary, and the operator must
-     * not restore that role.
+     * Returns whether there is nothing to restore on a node that was down when its maintenance began. That is so if the
+     * node is still down, or if it is a failed primary that has returned. Such a primary was recorded as a primary
+     * without slots, but Redis makes it a replica of its successor, and the operator must not undo that.
      */
     public static boolean needsNoRestore(Situation s) {
         return atStart(s)
@@ -152,9 +155,9 @@ public final class DownNodeRules {
     }
 
     /**
-     * Returns whether the pod is being recreated. The maintenance then waits, because the pod may start empty, and only
-     * the snapshot tells to which shard it belongs. A terminating pod counts only if it has started empty before,
-     * because a pod on a dead worker stays terminating for ever.
+     * Returns whether the pod is being recreated. The maintenance must not end meanwhile: the pod could start empty,
+     * and only the maintenance has recorded its shard. A terminating pod is waited for only if it has started empty
+     * before, because a pod on a dead worker stays terminating for ever.
      */
     private static boolean isRestarting(Situation s) {
         Recorded recorded = s.recorded().orElseThrow();
@@ -186,7 +189,7 @@ public final class DownNodeRules {
                 && recorded.placement().own().slots().isEmpty();
     }
 
-    /** Returns the remarks for the status at the end, if {@link #needsNoRestore} holds. */
+    /** Returns a remark for the final status if the node was down from the start and still does not answer. */
     public static List<String> remarks(Situation s) {
         return s.target().filter(Member::reachable).isPresent()
                 ? List.of()

@@ -27,14 +27,17 @@ import java.util.stream.Stream;
  */
 public final class FailoverPacing {
     private static final Duration SHORTEST_WAIT = Duration.ofSeconds(10);
-    /** After this many attempts the status asks for a person, and further attempts are {@link #PAUSE} apart. */
+    /**
+     * After this many failed failovers, the status asks a person to look, and the operator retries only once in each
+     * {@link #PAUSE}.
+     */
     private static final int TRIES = 3;
 
     private static final Duration PAUSE = Duration.ofSeconds(60);
 
     private FailoverPacing() {}
 
-    /** Returns the decision, or what the maintenance has to wait for instead. */
+    /** Returns the planned decision unchanged, or a wait or refusal if it comes too soon after a failover. */
     public static Decision apply(Decision decision, Situation s, String maintenance, Instant now) {
         return s.remembered()
                 .failover()

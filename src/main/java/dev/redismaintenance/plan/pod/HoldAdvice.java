@@ -20,8 +20,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Adds advice to the message of a maintenance whose pod the webhook holds: the safest way to end the wait. If deleting
- * a pod could lose data or stop a shard, the advice says so.
+ * Tells a person the safest way to unblock a drain or an update while the webhook refuses to let a pod stop. The advice
+ * is added to the status message, and warns if deleting the pod could lose data or stop a shard.
  */
 final class HoldAdvice {
     private static final Set<Reason> WAITS_FOR_SERVERS = Set.of(
@@ -45,9 +45,9 @@ final class HoldAdvice {
     }
 
     /**
-     * Adds the advice if somebody is trying to stop the pod. The kind of the request comes from the automatic
-     * maintenance, which lasts longer than the request that is recorded on the pod. For a manual maintenance, the kind
-     * comes from the pod.
+     * Adds the advice to the decision's message if somebody is trying to stop the pod. Whether that is a drain or an
+     * update is read from the automatic maintenance, because the note on the pod expires earlier. A manual maintenance
+     * has only the note on the pod.
      */
     static Decision addTo(Decision decision, Situation s) {
         return s.automatic()
@@ -154,8 +154,8 @@ final class HoldAdvice {
     }
 
     /**
-     * Says what deleting the stopped pod would lose. The text leaves the check to the reader, because a stopped server
-     * cannot say where its data is, and a volume claim may exist only for logs or a sidecar.
+     * Says what deleting the stopped pod would lose. The text asks the person to check where the data is. The operator
+     * cannot ask a stopped server, and a volume claim could exist only for logs or a sidecar.
      */
     private String replacement(PodFacts pod) {
         return isDispensable(pod)
@@ -174,8 +174,8 @@ final class HoldAdvice {
     }
 
     /**
-     * Explains how to use an existing empty node by hand. These refusals advise adding an empty node, but the operator
-     * borrows no empty node during a rolling update.
+     * Tells a person how to make an existing empty node a replica by hand. The refusal advises adding an empty node,
+     * but during a rolling update the operator would not use that node by itself.
      */
     private Optional<String> unusedSpare(Reason reason) {
         boolean advised = Set.of(Reason.KeyTooBig, Reason.NoEligibleReplica, Reason.InsufficientCapacity)
@@ -190,8 +190,8 @@ final class HoldAdvice {
     }
 
     /**
-     * Names the cost of stopping a pod from which nothing can take over, and the command that allows the stop. No wait
-     * and no repair would ever release such a pod.
+     * Advises on a primary from which no other node can ever take over, so that waiting will not help. The text says
+     * what stopping the pod would lose, and gives the command that allows the stop.
      */
     private Optional<String> withoutSuccessor(Reason reason) {
         PodFacts pod = s.pod().orElseThrow();

@@ -6,8 +6,8 @@ import dev.redismaintenance.plan.settings.SettingsBack;
 import java.util.Optional;
 
 /**
- * Restores the settings that only earlier operator versions changed. This is the first step of a maintenance on which such a version
- * has worked.
+ * Restores Redis settings that an earlier version of the operator changed during a maintenance, and that this version
+ * no longer uses. After an upgrade in the middle of a maintenance, this is the first step.
  */
 public final class LegacySettingsRestorer {
     private LegacySettingsRestorer() {}

@@ -53,7 +53,7 @@ public final class MovedPodPlanner {
         return situation.servesElsewhere() ? planner.serve() : planner.prepareEviction();
     }
 
-    /** Returns the decision for a pod on which nothing is to be done. */
+    /** Returns the status for a pod that serves on another worker and needs no step at the moment. */
     public static Decision rest(Situation s, Request request) {
         String message = "pod " + request.podName() + " has left worker "
                 + s.subject().machine().orElseThrow() + ", and serves elsewhere";
@@ -73,8 +73,8 @@ public final class MovedPodPlanner {
             return rest(s, request);
         }
         Optional<Decision> step = s.target().filter(Member::reachable).flatMap(this::join);
-        // the label is removed even while joining has to wait. Other maintenances do not count a labelled pod as a
-        // copy, and joining may be waiting for these maintenances
+        // remove the maintenance label even if the pod cannot join the cluster yet. Otherwise there can be a deadlock:
+        // joining waits for other maintenances, and they do not accept a labelled pod as a copy of its shard
         return step.filter(Decision::changes).or(this::unmark).or(() -> step).orElseGet(() -> rest(s, request));
     }
 
@@ -117,9 +117,9 @@ public final class MovedPodPlanner {
     }
 
     /**
-     * Returns whether a former replica has become a primary without any maintenance. The eviction would undo that
-     * promotion, and the end of this maintenance would not restore it. If another maintenance has handed the shard to
-     * the replica, the shard is handed back later anyway.
+     * Returns whether a former replica has become a primary outside any maintenance, for example in an election.
+     * Evicting the pod to move it back would undo that promotion for good. A promotion by another maintenance does not
+     * matter, because that maintenance reverses it anyway.
      */
     private boolean wasPromotedByOthers() {
         Optional<Member> primary = s.target().filter(Member::voter);

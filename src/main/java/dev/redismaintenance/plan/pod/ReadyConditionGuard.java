@@ -8,7 +8,10 @@ import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.Trouble;
 import java.util.Set;
 
-/** Keeps a maintenance from saying that its pod may stop while {@link ReleasePlanner} does not release that pod. */
+/**
+ * Keeps the status of a maintenance from saying that its pod is safe to stop while {@link ReleasePlanner} finds that
+ * the cluster still needs the pod.
+ */
 public final class ReadyConditionGuard {
 
     private static final Set<Reason> AT_REST =
@@ -17,8 +20,8 @@ public final class ReadyConditionGuard {
     private ReadyConditionGuard() {}
 
     /**
-     * Returns the decision, or a wait or refusal if the pod must not stop. The situation must come from a real
-     * observation. The check uses each server's report about itself, and a dry run does not simulate these reports.
+     * Returns the decision unchanged, or a wait or refusal if the pod must not stop. Do not call this with the
+     * simulated state of a dry run: the check reads each server's report about itself, which is not simulated.
      */
     public static Decision apply(Decision decided, Situation s, Request request) {
         if (!s.begun() || !AT_REST.contains(decided.reason())) {

@@ -12,8 +12,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Detects a running server that rejects the operator. The operator can then neither keep that server in its shard nor
- * restore its settings later.
+ * Detects a running server that rejects the operator, for example because of a wrong password. The operator can neither
+ * keep such a server in its shard nor restore its settings later.
  *
  * <p>A restart resets run-time settings, including users that {@code ACL SETUSER} created. The worker may still be
  * serviced while the other nodes report that the server owns no slot.

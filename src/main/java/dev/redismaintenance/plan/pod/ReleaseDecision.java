@@ -3,26 +3,29 @@ package dev.redismaintenance.plan.pod;
 /** Tells whether a pod may stop now, and why. Only {@link ReleasePlanner} creates this result. */
 public record ReleaseDecision(Cause cause, DeletionCost cost) {
 
-    /** Why a pod is released or held. */
+    /** Why the operator allows a pod to stop (released), or keeps it running (held). */
     public enum Cause {
-        /** Released: the pod's maintenance has nothing left to do. */
+        /** The pod is allowed to stop, because its maintenance has finished all steps. */
         PREPARED,
-        /** Released: the pod has nothing to hand over, and waiting for its maintenance would protect nothing. */
+        /** The pod is allowed to stop before its maintenance has finished, because it has nothing to hand over. */
         UNNEEDED,
-        /** Released: the pod was released earlier, and the cluster can still do without it. */
+        /** The pod was allowed to stop earlier, and the cluster can still do without it. */
         CONFIRMED,
         /**
-         * Held: the cluster needs the pod, or nothing proves the opposite. The cost says what the pod is needed for.
+         * The pod must keep running, because the cluster needs it or the operator cannot rule that out.
+         * {@link ReleaseDecision#cost} says what would be lost.
          */
         NEEDED,
-        /** Held: a replica that the same update has replaced has not copied its shard yet. */
+        /**
+         * The pod must keep running, because a replica that the same rolling update has replaced is not in sync yet.
+         */
         AWAITS_COPY,
         /**
-         * Held: the pod waits for its maintenance, which is safer because a maintenance also waits for the pod's
-         * return.
+         * The pod must keep running until its maintenance has finished. That is safer than stopping it now, because a
+         * maintenance also waits for the pod to come back.
          */
         AWAITS_MAINTENANCE,
-        /** Held: the pod is in service or returning to service, and nobody is trying to stop it. */
+        /** The pod must keep running: it is in service or returning to service, and nobody is trying to stop it. */
         IN_SERVICE
     }
 

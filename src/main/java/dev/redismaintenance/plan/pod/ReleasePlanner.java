@@ -50,7 +50,8 @@ public final class ReleasePlanner {
         }
         boolean stalled = request.progress() == ReleaseRequest.Progress.STALLED;
         DisruptionApproval approval = s.pod().map(PodFacts::leave).orElse(DisruptionApproval.NONE);
-        // without the webhook, the label promises that the safety checks pass, so a stalled maintenance withdraws it
+        // a pod that was allowed to stop stays so. The exception is a stalled maintenance whose pod the webhook does
+        // not guard: its drainable label promises that the safety checks pass, so it is withdrawn
         if (approval.released() && (!stalled || request.kind().isPresent() || approval.unneeded())) {
             return ReleaseDecision.Cause.CONFIRMED;
         }
@@ -103,9 +104,9 @@ public final class ReleasePlanner {
     }
 
     /**
-     * Returns whether a replica is held because a primary on the same worker still blocks the drain. Evicting the
-     * replica would not speed the drain up, and with a local volume the replica would stay down meanwhile. The
-     * exception is a replica that has to move to another worker before it can take over from its primary.
+     * Returns whether a replica should keep running because a primary on the same worker still blocks the drain.
+     * Evicting the replica would not speed the drain up, and with a local volume the replica would stay down meanwhile.
+     * The exception is a replica that has to move to another worker before it can take over from its primary.
      */
     private static boolean staysForPrimary(Situation s, ReleaseRequest request) {
         return request.is(StopRequest.Kind.Drain)

@@ -9,15 +9,15 @@ import java.util.Optional;
 /**
  * Holds the input for {@link ReleasePlanner}: who wants to stop a pod, and how far the pod's maintenance is.
  *
- * @param kind the kind of request that would stop the pod; empty unless the webhook holds the pod
- * @param hold what holding the pod protects, given the present reason of the maintenance
+ * @param kind the kind of request that would stop the pod, such as a drain; empty unless the webhook is blocking one
+ * @param hold what keeping the pod running protects, given the reason in the status of its maintenance
  * @param lasted how long the maintenance has had that reason
  */
 public record ReleaseRequest(Optional<StopRequest.Kind> kind, Progress progress, HoldPurpose hold, Duration lasted) {
 
     /**
-     * How long a reason has to last before a pod is released without its maintenance. Most refusals last only while
-     * gossip spreads.
+     * How long a maintenance must be blocked for the same reason before the operator lets an unneeded pod stop anyway.
+     * Most refusals last only until the nodes have exchanged their latest state by gossip.
      */
     private static final Duration STEADY = Duration.ofSeconds(3);
 
@@ -33,14 +33,14 @@ public record ReleaseRequest(Optional<StopRequest.Kind> kind, Progress progress,
     }
 
     /**
-     * Returns a request that only asks whether an existing release still holds. It never releases a running cluster
-     * node that was not released before.
+     * Returns the input for checking whether a pod that was allowed to stop is still safe to stop. With this input,
+     * {@link ReleasePlanner} never gives a running cluster node a new permission to stop.
      */
     public static ReleaseRequest toConfirm(Optional<StopRequest.Kind> kind) {
         return new ReleaseRequest(kind, Progress.UNDER_WAY, HoldPurpose.TURN, Duration.ZERO);
     }
 
-    /** Returns the request of a maintenance that has nothing left to do. */
+    /** Returns the input for asking whether a pod can stop after its maintenance has finished all steps. */
     public static ReleaseRequest prepared() {
         return new ReleaseRequest(Optional.empty(), Progress.PREPARED, HoldPurpose.NOTHING, Duration.ZERO);
     }
@@ -53,7 +53,7 @@ public record ReleaseRequest(Optional<StopRequest.Kind> kind, Progress progress,
         return kind.equals(Optional.of(wanted));
     }
 
-    /** Returns the request of a drain that stays stalled for this reason. */
+    /** Returns the input for asking whether a drain can evict a pod whose maintenance stays blocked for this reason. */
     public static ReleaseRequest ofStalledDrain(Reason reason) {
         return new ReleaseRequest(Optional.of(StopRequest.Kind.Drain), Progress.STALLED, reason.hold(), STEADY);
     }

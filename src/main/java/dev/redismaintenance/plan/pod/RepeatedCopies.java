@@ -16,8 +16,8 @@ import java.util.stream.Stream;
  */
 public final class RepeatedCopies {
     /**
-     * The reasons that the wait for one copying replica can have. The reason alternates, because Redis refuses CLUSTER
-     * NODES while it loads data.
+     * The status reasons that a maintenance can show while it waits for a replica's full copy. They alternate during
+     * one copy, because Redis refuses {@code CLUSTER NODES} while it loads data.
      */
     private static final Set<Reason> WAITS =
             Set.of(Reason.WaitingForReplica, Reason.WaitingForPod, Reason.ServerLoading);

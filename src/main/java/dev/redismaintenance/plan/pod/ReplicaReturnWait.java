@@ -17,7 +17,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Keeps a primary from copying or migrating its shard while a replica can return, and says what brings that replica back. */
+/**
+ * Makes a primary wait for an absent replica that can come back, because a failover is cheaper than copying the shard
+ * to other nodes. The message says how to bring the replica back.
+ */
 final class ReplicaReturnWait {
 
     private ReplicaReturnWait() {}

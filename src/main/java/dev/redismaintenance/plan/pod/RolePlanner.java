@@ -42,20 +42,23 @@ final class RolePlanner {
         this.relocation = relocation;
     }
 
-    /** Returns empty if the recorded roles are as safe as they were. */
+    /** Returns empty if no moved pod could have put the cluster at risk, so that the original roles can be restored. */
     static Optional<RolePlanner> of(Situation s) {
         return MovedPodRisks.of(s).map(relocation -> new RolePlanner(s, relocation));
     }
 
     /**
-     * Returns whether the failback waits until the borrowed spares have returned to their former roles. The failback
-     * would put too many primaries on one worker or zone, so it may turn out to be unwanted.
+     * Returns whether to delay making the node a primary again until the borrowed replicas have returned to their
+     * former roles. Its promotion would put too many primaries on one worker or zone, so it might have to be reversed.
      */
     boolean postponesFailback(Member owner, Member node) {
         return relocation.exposureWith(node) > 0 && (relocation.endsLast() || keeps(owner, node));
     }
 
-    /** Returns whether the shard should stay with its present primary, because the failback would overload a worker or zone. */
+    /**
+     * Returns whether the present primary ({@code owner}) should keep the shard, because failing back to {@code node}
+     * would put too many primaries on one worker or zone.
+     */
     boolean keeps(Member owner, Member node) {
         return relocation.exposureWith(owner) < relocation.exposureWith(node);
     }
@@ -95,8 +98,8 @@ final class RolePlanner {
      * waited for, because the end of a maintenance must not depend on the repair of another shard.
      */
     private List<Member> eligible(Member primary) {
-        // a node whose slots were migrated does not fail over, because the restore would take the slots back from its
-        // replica
+        // if the maintenance has migrated this node's slots, the node must stay their primary. After a failover, the
+        // restore would take the slots back from the promoted replica
         if (s.recorded().filter(Recorded::slotsMoved).isPresent() && s.node().equals(Optional.of(primary.id()))) {
             return List.of();
         }
@@ -109,10 +112,7 @@ final class RolePlanner {
                 .toList();
     }
 
-    /**
-     * Returns whether somebody has moved the replica here from another shard since the snapshot. Such a replica is not
-     * promoted.
-     */
+    /** Returns whether the replica belonged to another shard before the maintenance. Such a replica is not promoted. */
     private boolean isFromOtherShard(Member replica, Member primary) {
         SlotRanges recorded = s.recorded().orElseThrow().placement().shardSlots(replica.id());
         return !recorded.isEmpty() && !recorded.intersects(primary.slots());
@@ -123,8 +123,8 @@ final class RolePlanner {
         if (!TakeoverChecks.alwaysReplicates(/* replica= */ primary, /* primary= */ replica)) {
             return false;
         }
-        // the operator reads which users and modules are in use only for the node's own shard. In any other shard,
-        // every difference may break the application
+        // the operator knows which ACL users and modules clients use only for the shard in maintenance. In any other
+        // shard, it must assume that any mismatch between the two servers would break the application
         if (TakeoverMismatches.exist(primary, replica)
                 && s.ownersOfShard().stream().noneMatch(owner -> owner.id().equals(primary.id()))) {
             return false;
@@ -134,7 +134,7 @@ final class RolePlanner {
                 .filter(id -> !id.equals(replica.id()))
                 .collect(Collectors.toSet());
         Candidates only = new Candidates(s, primary, others, false);
-        // the node's own pod may have just copied its data, and is then unready until its next probe
+        // the pod in maintenance is accepted even if it is unready: after a full copy, that lasts until its next probe
         return only.best(any -> true).isPresent()
                 || (s.node().equals(Optional.of(replica.id()))
                         && only.returning().isPresent());

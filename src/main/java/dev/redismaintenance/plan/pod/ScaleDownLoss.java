@@ -17,8 +17,9 @@ import java.util.stream.Collectors;
  * Detects that a scale-down removes the last copy of a shard, while other shards stay. The detection is a pure
  * function.
  *
- * @param forGood whether the keys would be lost because no volume keeps them. The webhook then holds the pod
- * @param message a clause that follows "because" if the pod is held, and otherwise whole sentences
+ * @param forGood whether the keys would be lost because no volume keeps them. The webhook refuses to delete such a pod
+ * @param message the explanation. With {@code forGood} it is a clause that follows "because", and otherwise whole
+ *     sentences
  */
 public record ScaleDownLoss(boolean forGood, String message) {
 

@@ -16,8 +16,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Finds the present primary of the shard to which a snapshot's node belonged. The shard is normally found by its
- * recorded slots. After a rebalance the shard has other slots, and is found through its recorded nodes.
+ * Finds the present primary of the shard to which a node belonged before its maintenance. The shard is normally found
+ * by the slots that it had then. After a rebalance it has other slots, and is found through its former nodes.
  */
 final class SnapshotShardFinder {
     private SnapshotShardFinder() {}
@@ -37,7 +37,8 @@ final class SnapshotShardFinder {
                 .flatMap(id -> s.view().primaryOf(nodes.id(id)).stream())
                 .filter(primary -> primary.slots().intersects(slots))
                 .findFirst()
-                // last resort: the node has lost its ID, and the snapshot has no other node of the shard
+                // last resort, if the node has a new ID and no other node of its shard is known: take the primary that
+                // owns most of the shard's former slots
                 .or(() -> s.view()
                         .voters()
                         .filter(primary -> primary.slots().hasMostOf(slots))

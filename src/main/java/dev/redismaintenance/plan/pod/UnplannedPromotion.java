@@ -49,9 +49,9 @@ public final class UnplannedPromotion {
     }
 
     /**
-     * Returns a wait, or empty if the node was not promoted or the waiting time is over. An automatic maintenance gets
-     * no wait here, because it waits for the failed node as for any absent replica. That general wait considers the
-     * deadline of the worker, and whether the node can return at all.
+     * Makes a manual maintenance wait for the failed primary whose place this node has taken. Returns empty if the node
+     * was not promoted, or the waiting time is over. An automatic maintenance waits elsewhere, as for any absent
+     * replica, because it must also consider how soon the worker will be removed.
      */
     static Optional<Decision> await(Situation s, Request request) {
         return since(s, request)

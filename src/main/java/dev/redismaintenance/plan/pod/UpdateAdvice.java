@@ -40,7 +40,7 @@ final class UpdateAdvice {
     }
 
     private static Decision withCommands(Decision decision, Situation s) {
-        // A pod that waits for its turn does not repeat the advice of the pod that goes first.
+        // Only the pod that blocks the update shows the advice. The pods that wait behind it do not repeat it.
         if (!decision.holds() || WITHOUT_ADVICE.contains(decision.reason())) {
             return decision;
         }
@@ -99,8 +99,8 @@ final class UpdateAdvice {
     }
 
     /**
-     * The password passes through standard input, because the arguments of {@code kubectl exec} appear in the
-     * Kubernetes audit log.
+     * Advises the command that gives the outdated servers the password of the updated server. The password passes
+     * through standard input, because the arguments of {@code kubectl exec} appear in the Kubernetes audit log.
      */
     private static String password(ClusterView view, Member updated) {
         int wanted = updated.credentials().password();
@@ -152,7 +152,10 @@ final class UpdateAdvice {
                                 : reload(outdated)));
     }
 
-    /** Such a server refuses the command line client, because the pod has only the new certificate by now (measured). */
+    /**
+     * Returns whether the server demands a client certificate. A person cannot reach such a server with redis-cli from
+     * its own pod, because the pod's files contain only the new, untrusted certificate by now (measured).
+     */
     private static boolean demandsCertificate(Member server) {
         return !server.setting(Setting.TLS_AUTH_CLIENTS).equals(Optional.of("no"));
     }

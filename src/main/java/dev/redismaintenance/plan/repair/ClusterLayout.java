@@ -15,8 +15,8 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * Models the shards and spares of a cluster at some point of a repair plan. Unlike a {@link ClusterView}, the model is
- * cheap enough to copy many times in a search.
+ * Models the shards and the empty primaries (spares) of a cluster after some planned failovers and replica moves.
+ * Unlike a {@link ClusterView}, the model is cheap enough to copy many times in a search.
  */
 final class ClusterLayout {
     private final List<ShardLayout> shards;
@@ -24,8 +24,8 @@ final class ClusterLayout {
     private final FailureDomain domain;
 
     /**
-     * Both workers and zones. A plan that repairs the placement for workers must not harm a shard that survives the
-     * loss of a zone.
+     * The groupings by worker and by zone. Both are needed, because a plan that spreads the copies over workers must
+     * not put all copies of another shard into one zone.
      */
     private final List<FailureDomain> allDomains;
 
@@ -82,7 +82,7 @@ final class ClusterLayout {
         return allDomains;
     }
 
-    /** Returns the shards that have all their copies in one domain. */
+    /** Returns the shards whose primary and replicas all run in the same worker or zone. */
     List<ShardLayout> endangered() {
         return shards.stream().filter(shard -> !shard.survives(domain)).toList();
     }
@@ -116,14 +116,14 @@ final class ClusterLayout {
     }
 
     /**
-     * Returns the number of excess primaries: the primaries beyond what each worker or zone may have without risk to
-     * the majority.
+     * Returns how many primaries have to leave their workers or zones, so that the loss of any one leaves a majority.
+     * For example, the result is 1 if a worker has two of three primaries.
      */
     int presentExcess() {
         return PrimarySpread.excess(primaries(), primary -> List.of(), domain);
     }
 
-    /** Returns the number of excess primaries that would remain after the best possible failovers. */
+    /** Returns how many primaries too many some workers or zones would still have after the best possible failovers. */
     int lastingExcess() {
         return PrimarySpread.excess(primaries(), successorsByPrimary(), domain);
     }

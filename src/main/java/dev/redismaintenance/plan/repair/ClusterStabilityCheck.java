@@ -13,24 +13,24 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Tells whether a cluster is quiet enough (at rest) for the next step of a repair. A repair is never urgent, so every
- * other operation goes first.
+ * Tells whether a cluster is quiet enough for the next step of a placement repair, which spreads primaries and replicas
+ * over the workers. A repair is never urgent, so every other operation goes first.
  */
 public final class ClusterStabilityCheck {
     private static final Duration SHORTEST = Duration.ofSeconds(20);
     private static final Duration LONGEST = Duration.ofSeconds(60);
 
     /**
-     * The longer wait that gives the cluster's owner time to act. The owner may be about to give slots to an empty
-     * node, or to drain a cordoned worker.
+     * How long a placement repair waits if a person or another operator might be in the middle of a change. They could
+     * be about to give slots to an empty node, or to drain a cordoned worker.
      */
     private static final Duration FOR_OWNER = Duration.ofMinutes(5);
 
     private ClusterStabilityCheck() {}
 
     /**
-     * Returns the outside event that disturbs the cluster, as a clause. The repair's own steps never cause such a
-     * disturbance.
+     * Returns why the placement repair has to give way, such as "slots are moving", or empty if nothing disturbs it.
+     * The repair's own steps never cause such a disturbance.
      */
     public static Optional<String> disturbance(RepairSituation s) {
         ClusterView view = s.view();
@@ -48,8 +48,8 @@ public final class ClusterStabilityCheck {
     }
 
     /**
-     * Returns whether the node is down. A replica counts as down only if the other nodes say so. While a replica loads
-     * a full copy, it can fail its readiness probe, and Redis does not answer the operator.
+     * Returns whether the node is down, or is an unready primary. A replica is treated as down only if the other nodes
+     * say so: while it loads a full copy, it can fail its readiness probe and not answer the operator.
      */
     private static boolean isDownOrUnready(ClusterView view, Member node) {
         boolean works = node.voter()
@@ -60,8 +60,8 @@ public final class ClusterStabilityCheck {
     }
 
     /**
-     * Returns the temporary state that has to end before the next step, as a clause. The repair's own steps cause such
-     * states too.
+     * Returns what the placement repair has to wait for before its next step, such as "the nodes do not agree yet". The
+     * repair's own steps cause such temporary states too.
      */
     static Optional<String> unsettled(ClusterView view) {
         return nodes(view)
@@ -81,9 +81,10 @@ public final class ClusterStabilityCheck {
     }
 
     /**
-     * Returns how long the cluster has to rest before the change. A failure takes up to two node timeouts to show.
-     * Redis lets a node stand for election only once in four node timeouts, and an earlier operator process may just
-     * have promoted that node.
+     * Returns how long the cluster has to stay unchanged before the operator makes this change. The usual wait is twice
+     * {@code cluster-node-timeout}, because a failure takes that long to show. A failover on Redis waits four times
+     * that timeout: Redis lets a node stand for election only once in that time, and the operator may have promoted the
+     * node just before a restart.
      */
     static Duration before(PlacementChange change, ClusterView view) {
         Duration timeout = view.reports()

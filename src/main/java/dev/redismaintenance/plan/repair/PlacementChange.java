@@ -10,7 +10,7 @@ import java.util.stream.Stream;
  * the whole plan.
  */
 public sealed interface PlacementChange {
-    /** Returns a sentence without a full stop for each command. */
+    /** Describes the change for a person: one sentence for each step, without the full stop. */
     List<String> steps();
 
     /** A replica takes over from its primary. */
@@ -21,7 +21,7 @@ public sealed interface PlacementChange {
         }
     }
 
-    /** A spare, or a replica of another shard, becomes a replica of the primary and copies its data. */
+    /** An empty primary, or a replica of another shard, becomes a replica of the primary and copies its data. */
     record Attachment(Member node, Member primary) {
         String text() {
             return "Attach " + node.name() + " to the shard of " + primary.name();
@@ -29,8 +29,8 @@ public sealed interface PlacementChange {
     }
 
     /**
-     * A change of replicas, which consists of one or two attachments. The second node moves out of the shard that the
-     * first node has joined, once the first node is in sync.
+     * Moves one or two nodes to other shards. With two nodes, the first replaces the second: for example, node a joins
+     * the shard of replica b, and once a is in sync, b moves on to another shard.
      *
      * @param withoutReplica whether the first node is the only replica of the shard that the second node joins. That
      *     shard then has no replica between the two attachments

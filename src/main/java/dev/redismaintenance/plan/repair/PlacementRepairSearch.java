@@ -22,22 +22,25 @@ import java.util.stream.Stream;
  */
 public final class PlacementRepairSearch {
     /**
-     * The most options of each kind that are compared for one shard. Small clusters have fewer options, and large
-     * clusters have many equivalent options.
+     * Limits how many ways of giving one shard a replica are compared, for each kind of move. Small clusters stay below
+     * the limit, and in large clusters many of the ways are equivalent.
      */
     private static final int COMPARED = 48;
 
     private static final Comparator<Rated> BY_GAIN =
             Comparator.comparing(Rated::risks).thenComparingInt(Rated::cost).thenComparingLong(Rated::largestGroup);
 
-    /** Prefers options that never leave a shard without a replica. A search with this order can reach a dead end. */
+    /**
+     * Prefers replica moves that never leave a shard without a replica. A search that uses this order can fail to find
+     * a complete plan, so other orders are tried too.
+     */
     private static final Comparator<Rated> BY_HARM = Comparator.comparing(
                     (Rated one) -> one.option().copies().withoutReplica())
             .thenComparing(BY_GAIN);
 
     /**
-     * Prefers options that spread the primaries. A search with this order needs more copies, but it also finds a plan
-     * if two shards must not swap replicas with each other.
+     * Prefers replica moves after which failovers can spread the primaries over the workers. A search that uses this
+     * order copies more data, but also finds a plan if two shards cannot swap replicas with each other.
      */
     private static final Comparator<Rated> BY_MAJORITY =
             Comparator.comparingInt((Rated one) -> one.risks().excess()).thenComparing(BY_GAIN);
@@ -57,8 +60,9 @@ public final class PlacementRepairSearch {
 
     private record Rated(ReplicaSources.Option option, Risks risks) {
         /**
-         * Returns the largest number of endangered shards that remain in the same worker or zone. A lower number is
-         * better, because one swap repairs two endangered shards only if they are in different workers or zones.
+         * Breaks ties between moves; lower is better. Among the shards that would still have all copies in one worker
+         * or zone, returns the most that share the same one. Two such shards can repair each other with one swap of
+         * replicas only if they are in different workers or zones.
          */
         long largestGroup() {
             ClusterLayout after = option.after();
@@ -101,8 +105,8 @@ public final class PlacementRepairSearch {
     }
 
     /**
-     * A plan uses up a spare only if the plan repairs the placement completely, because an unused spare makes each
-     * maintenance safer.
+     * Plans the repair for either workers or zones. The plan turns an empty primary into a replica only if it repairs
+     * the placement completely, because an empty primary that the operator can borrow makes each maintenance safer.
      */
     static RepairPlan plan(ClusterView view, FailureDomain domain, boolean mayCopy) {
         ClusterLayout layout = ClusterLayout.of(view, domain, true);
@@ -118,7 +122,8 @@ public final class PlacementRepairSearch {
 
     private static RepairPlan search(ClusterLayout start, Comparator<Rated> order) {
         List<PlacementChange> changes = new ArrayList<>();
-        // a change that only helps to spread the primaries is kept only if the majority is safe in the end
+        // the changes up to the last one that paid off: it made a shard survive a failure, or made the majority of the
+        // primaries safe. Later changes would copy data for nothing, and are dropped
         List<PlacementChange> useful = List.of();
         ClusterLayout reached = start;
         for (Optional<Rated> next = best(start, order);
@@ -148,9 +153,9 @@ public final class PlacementRepairSearch {
     }
 
     /**
-     * Returns the options for each shard that needs a repair. While a shard has no replica, only such shards get
-     * options. If any other shard got an additional replica, the servers could move one of its replicas to the shard
-     * without a replica, possibly the only replica in sync ({@code clusterHandleSlaveMigration}).
+     * Returns the possible replica moves for each shard that needs a repair. Shards without any replica are repaired
+     * first. If another shard got an extra replica meanwhile, Redis could move one of its replicas to the shard that
+     * has none, possibly the only replica in sync ({@code clusterHandleSlaveMigration}).
      */
     private static Stream<Stream<ReplicaSources.Option>> optionsByShard(ClusterLayout layout, Risks risks) {
         List<ShardLayout> orphans = layout.shards().stream()

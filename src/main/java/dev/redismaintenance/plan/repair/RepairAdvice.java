@@ -103,7 +103,7 @@ public record RepairAdvice(FailureDomain domain) {
                 + " && until " + replicate + "; do sleep 1; done && " + copied + (pins ? " && " + pin + " yes" : "");
     }
 
-    /** Returns the primaries of the first few risks. */
+    /** Returns the first few primaries that run in a worker or zone whose loss the cluster would not survive. */
     private List<Member> atRisk(ClusterView view) {
         return WorkerLoss.worstFirst(WorkerLoss.positions(view), domain).stream()
                 .flatMap(risk -> risk.pods().stream())

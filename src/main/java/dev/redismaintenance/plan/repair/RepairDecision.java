@@ -10,7 +10,10 @@ public sealed interface RepairDecision {
 
     String message();
 
-    /** The record is stored, and then the step is taken. Without a step, only the record changes. */
+    /**
+     * The operator first stores the repair's progress ({@code record}), and then sends the step's command to a server.
+     * Without a step, it only stores the progress.
+     */
     record Act(RepairRecord record, Optional<Step> step, String message) implements RepairDecision {
         Act(RepairRecord record, Step step, String message) {
             this(record, Optional.of(step), message);

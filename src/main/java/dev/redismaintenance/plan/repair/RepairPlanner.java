@@ -22,8 +22,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Decides the next step of the repair of a placement. The planner makes a new plan from each observation. Of that plan,
- * only the change of replicas that is under way is stored, because its two moves belong together.
+ * Decides the next step of a placement repair, which spreads primaries and replicas over the workers. The planner makes
+ * a new plan each time it reads the cluster. Only a swap of replicas that is under way is stored, so that a restarted
+ * operator finishes its second move.
  */
 public record RepairPlanner(RepairSituation s) {
     /**
@@ -50,8 +51,8 @@ public record RepairPlanner(RepairSituation s) {
     }
 
     /**
-     * Returns the remaining steps. If the placement annotation allows no step, returns the steps that the value
-     * {@code repair} would allow.
+     * Describes the remaining steps of the repair for a person. If the placement annotation allows no step, describes
+     * the steps that the operator would take with {@code placement=repair}.
      */
     public List<String> steps() {
         Optional<ReplicaSwapPlanner> moves = s.record().change().map(change -> new ReplicaSwapPlanner(s, change));
@@ -141,8 +142,8 @@ public record RepairPlanner(RepairSituation s) {
     }
 
     /**
-     * Returns the step for a failover. The failover may need a {@code CLUSTER MEET} first, which is not recorded as an
-     * attempt.
+     * Returns the step for a failover. If a {@code CLUSTER MEET} has to correct outdated addresses first, that step
+     * does not use up one of the failover's limited attempts.
      */
     private RepairDecision failOver(PlacementChange.Failover failover, RepairRecord.Attempt attempt) {
         Situation cluster = s.cluster();

@@ -11,7 +11,7 @@ import java.util.Optional;
 /**
  * Holds everything from which the next step of a repair is decided.
  *
- * @param cluster the situation of the cluster, without a target node and without a snapshot
+ * @param cluster the state of the whole cluster. Its fields about a pod in maintenance are empty
  * @param manager the resource of another operator that manages the cluster. That operator assigns each pod to a shard
  *     by the pod's name, so replicas must not change their shards
  * @param busy the maintenance, stop request or update that concerns the cluster now, as a clause for a message
@@ -35,7 +35,10 @@ public record RepairSituation(
         return new RepairSituation(remembered, mode, record, manager, busy, rest, now);
     }
 
-    /** Returns the record without the attempts that no longer count. */
+    /**
+     * Returns the repair's stored progress without the attempts that are too old to limit a retry. With
+     * {@code placement=keep} all attempts are dropped, which lets a person restart a repair that has given up.
+     */
     public RepairRecord currentRecord() {
         return mode == PlacementMode.KEEP ? RepairRecord.NONE.with(record.change()) : record.withoutOldAttempts(now);
     }

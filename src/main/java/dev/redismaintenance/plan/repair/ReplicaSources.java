@@ -35,8 +35,8 @@ record ReplicaSources(ClusterLayout layout, ShardLayout target) {
     }
 
     /**
-     * Returns the options that need no substitute. The stream is lazy, because a large cluster has thousands of
-     * options.
+     * Returns the ways to give the target shard a node that nobody else needs: an empty primary, or a node that its own
+     * shard can do without. The stream is lazy, because a large cluster has thousands of options.
      */
     Stream<Option> direct() {
         return wanted().filter(this::isSurplus)
@@ -129,8 +129,8 @@ record ReplicaSources(ClusterLayout layout, ShardLayout target) {
     }
 
     /**
-     * Returns whether the node is a replica that the endangered target shard can give up for a swap. A shard with
-     * {@code min-replicas-to-write} cannot give up a replica that it needs to accept writes.
+     * Returns whether the target shard can give up this replica in a swap, because all its copies share one worker or
+     * zone anyway. It cannot give up a replica that it needs to satisfy {@code min-replicas-to-write}.
      */
     private boolean isOfEndangeredTarget(Source source) {
         return !target.survives(layout.domain())

@@ -23,8 +23,8 @@ import java.util.stream.Stream;
  */
 record ReplicaSwapPlanner(RepairSituation s, RepairRecord.Change change) {
     /**
-     * After this time, a recorded command has either taken effect, or the operator process died before it sent the
-     * command.
+     * The operator stores that it will send a command, and then sends it. If the command shows no effect after this
+     * time, the operator process must have died in between.
      */
     private static final Duration COMMAND_TIME = Duration.ofSeconds(10);
 
@@ -70,7 +70,8 @@ record ReplicaSwapPlanner(RepairSituation s, RepairRecord.Change change) {
             return atHome(node);
         }
         if (!isDetached(node)) {
-            // an election or the cluster's owner has given the node another role
+            // the node is in neither its old nor its new shard: an election or a person has given it another role, so
+            // the repair leaves it alone
             return end();
         }
         return isCancelled()
@@ -83,7 +84,7 @@ record ReplicaSwapPlanner(RepairSituation s, RepairRecord.Change change) {
             boolean mayArrive = change.phase() == RepairRecord.Phase.FIRST_SENT && isWrittenWithin(COMMAND_TIME);
             return mayArrive ? waiting(node.name() + " has not changed its shard yet") : end();
         }
-        // if the change was prepared too long ago, the safety checks that allowed it are outdated
+        // no node has moved yet, so give up if the swap is cancelled or its safety checks ran too long ago
         if (isCancelled() || !isWrittenWithin(COMMAND_TIME)) {
             return end();
         }
@@ -96,8 +97,8 @@ record ReplicaSwapPlanner(RepairSituation s, RepairRecord.Change change) {
     }
 
     /**
-     * Decides the next step once the first node replicates its new shard. The shard that the second node is to join
-     * still lacks that replica.
+     * Decides the next step of a swap once the first node has joined the shard of the second node. The second node
+     * moves on to its own new shard when the first node is in sync.
      */
     private RepairDecision afterFirst(Member node, RepairRecord.Move second) {
         int donor = change.first().slot();
@@ -126,9 +127,9 @@ record ReplicaSwapPlanner(RepairSituation s, RepairRecord.Change change) {
     }
 
     /**
-     * Returns whether the shard can do without the given replica. The shard must keep its primary and another replica
-     * in sync. If the given replica is on another worker or in another zone than the primary, the remaining replica
-     * must be too.
+     * Returns whether the shard that owns the slot can do without the leaving replica. The shard must keep its primary
+     * and another replica in sync. If the leaving replica is on another worker or in another zone than the primary, the
+     * remaining replica must be too.
      */
     private boolean canSpare(int slot, Member leaving) {
         return owner(slot)
@@ -161,7 +162,8 @@ record ReplicaSwapPlanner(RepairSituation s, RepairRecord.Change change) {
         if (phase == change.phase() && isWrittenWithin(REPETITION)) {
             return waiting(node.name() + " has not changed its shard yet");
         }
-        // if a maintenance cancels the change, the attempt is dropped, so that it does not count as failed or undone
+        // the repair gives up after two failed attempts. A swap that a maintenance interrupts has not failed, so its
+        // attempt is removed from the record
         boolean cancelledByMaintenance = phase == RepairRecord.Phase.CANCELLED
                 && change.phase() != phase
                 && s.busy().isPresent();
@@ -286,7 +288,7 @@ record ReplicaSwapPlanner(RepairSituation s, RepairRecord.Change change) {
         return new RepairDecision.Wait(RepairReason.Repairing, message);
     }
 
-    /** Returns the attachments that are not complete yet, as sentences. */
+    /** Returns a sentence like "Attach a to the shard of b" for each replica move that is not complete yet. */
     List<String> steps() {
         return attachments().stream()
                 .filter(one ->

@@ -38,8 +38,8 @@ final class ShardChangeRequirements {
     }
 
     /**
-     * Returns the nodes on which automatic replica migration has to be off until the last command of the change is
-     * sent.
+     * Returns the nodes on which the operator switches {@code cluster-allow-replica-migration} off while it moves
+     * replicas, so that Redis does not move these nodes elsewhere meanwhile.
      */
     static List<Member> toPin(PlacementChange.Copies copies) {
         Stream<Member> first =

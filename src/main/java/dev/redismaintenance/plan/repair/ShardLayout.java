@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The nodes of one shard at some point of a plan.
+ * Models the primary and the replicas of one shard after some planned failovers and replica moves.
  *
  * @param owner the shard's primary before the plan. It identifies the shard, and candidates for the shard are compared
  *     with it

@@ -51,7 +51,10 @@ public final class BrokenReplicationLink {
                         .isPresent();
     }
 
-    /** Returns the cause and its fix, if the link is down and cannot come up by itself. */
+    /**
+     * Returns why the replica cannot connect to its primary, and what a person must do about it. Returns empty unless
+     * the link is down for a lasting cause, such as a wrong password.
+     */
     public static Optional<String> repair(ClusterView view, Member replica, Member primary) {
         if (!isDown(replica, primary) || ShardCopies.isCopying(primary, replica)) {
             return Optional.empty();
@@ -64,7 +67,10 @@ public final class BrokenReplicationLink {
                 : cause(replica, primary).filter(why -> certain);
     }
 
-    /** Returns the cause that the two servers show, with its fix, as sentences without the last full stop. */
+    /**
+     * Returns the likely reason why the replica cannot replicate, such as differing passwords or versions. The text has
+     * no final full stop.
+     */
     public static Optional<String> cause(Member replica, Member primary) {
         return PrimaryLogin.doubt(replica, primary)
                 .map(why -> replica.name() + " " + why)

@@ -45,7 +45,8 @@ public final class ChainedReplicas {
     }
 
     /**
-     * Ignores failed replicas, and unreachable replicas on the node's worker: neither counts as a copy of the shard.
+     * Returns whether this is a replica of the shard in maintenance that follows another replica. Failed replicas, and
+     * unreachable replicas on the worker in maintenance, are ignored, because the shard does not rely on them.
      */
     private static boolean isChained(Situation s, Member m) {
         boolean onReplica = m.role() == Role.REPLICA

@@ -56,8 +56,8 @@ public final class MigratedReplicas {
     }
 
     /**
-     * Returns whether a node that was down had been the primary of this shard. The snapshot knows that if the failed
-     * primary had a maintenance of its own.
+     * Returns whether a node that was down when this maintenance began had been the primary of this shard. The operator
+     * knows that only if the failed primary had a maintenance of its own, which recorded its slots.
      */
     private boolean wasPrimaryBefore(Position was) {
         return placement.wasDown(was.id())
@@ -67,9 +67,9 @@ public final class MigratedReplicas {
     }
 
     /**
-     * Returns whether a failed primary may have belonged to this shard. The other nodes do not remember the shard of a
-     * failed and replaced primary. The failed primary is assumed to belong to this shard if the snapshot has no other
-     * copy of the shard.
+     * Guesses whether a primary that failed before this maintenance belonged to this shard. The other nodes forget the
+     * shard of a primary that was replaced in an election. The guess is yes if the shard had no replica when the
+     * maintenance began.
      */
     private boolean mayBeFormerPrimary(Position was) {
         return was.role() == Role.PRIMARY
@@ -96,7 +96,8 @@ public final class MigratedReplicas {
                 // A replica that has been down since before the maintenance may never return, so nothing waits for it.
                 .filter(m -> m.reachable() || !placement.wasDown(m.id()))
                 .toList();
-        // A former primary may also have returned to its own shard, which then needs it.
+        // If it is only a guess that the node came from our shard, its present shard could be its real one. Do not take
+        // that shard's only replica.
         boolean needed = mayBeFormerPrimary(was)
                 && s.view().replicasOf(currentPrimary.get().id()).size() < 2;
         if (needed) {
@@ -122,15 +123,16 @@ public final class MigratedReplicas {
                 touched,
                 Reason.RestoringShards,
                 what + " and returns");
-        // A replica that its present shard needs stays there, and is reported as a difference.
+        // If the move is refused because the present shard needs the replica, the replica stays. The final status lists
+        // it as not restored.
         return back instanceof Decision.Refuse
                 ? Optional.empty()
                 : new SettingsBack(s, recorded).unpin(was.id()).or(() -> Optional.of(back));
     }
 
     /**
-     * Moves a displaced replica back to this shard. The replica that followed the slots gave the shard a second
-     * replica. The servers could then move the shard's own replica to a primary without a replica.
+     * Moves a shard's own replica back after Redis has moved it away. For example, replica a follows migrated slots
+     * into the shard of replica b. That shard now has two replicas, so Redis moves b to a primary that has none.
      */
     private Optional<Decision> returnDisplaced(Member primary, SlotRanges itsShard) {
         return s.view().all().stream()

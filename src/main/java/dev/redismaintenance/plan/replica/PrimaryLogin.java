@@ -17,7 +17,10 @@ import java.util.Set;
 final class PrimaryLogin {
     private PrimaryLogin() {}
 
-    /** Returns why the login will probably fail, with the fix, as a clause that follows the name of the node. */
+    /**
+     * Returns why the node will probably fail to authenticate at the primary, and how to fix that. The text continues a
+     * sentence that begins with the name of the node.
+     */
     static Optional<String> doubt(Member node, Member primary) {
         if (!node.reachable() || !primary.reachable()) {
             return Optional.empty();

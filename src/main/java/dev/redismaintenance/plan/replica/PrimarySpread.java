@@ -36,7 +36,7 @@ public final class PrimarySpread {
      */
     private final Map<String, List<Member>> shards = new TreeMap<>();
 
-    /** @param from the present primary of the shard */
+    /** A planned failover from the present primary of a shard to one of its replicas. */
     public record Failover(Member from, Member to) {}
 
     private record Edge(String source, String target, Failover failover) {}
@@ -64,8 +64,8 @@ public final class PrimarySpread {
     }
 
     /**
-     * Returns the number of excess primaries that the workers or zones would still have after the best possible
-     * failovers.
+     * Returns how many primaries too many the workers or zones would still have after the best possible failovers. A
+     * worker or zone has too many primaries if its loss would leave no majority.
      */
     public static int excess(List<Member> voters, Function<Member, List<Member>> eligible, FailureDomain domain) {
         PrimarySpread spread = new PrimarySpread(voters, eligible, domain);
@@ -123,7 +123,10 @@ public final class PrimarySpread {
                 .toList();
     }
 
-    /** The primary is a candidate too, because a later path may undo a planned failover. */
+    /**
+     * Returns the nodes that could be the shard's primary. The present primary is among them, because the search can
+     * take back a failover that it has planned earlier.
+     */
     private List<Member> candidatesOf(Member primary) {
         return Stream.concat(eligible.apply(primary).stream(), Stream.of(primary))
                 .filter(m -> m.machine().isPresent())

@@ -8,15 +8,15 @@ import dev.redismaintenance.gate.Room;
 import java.util.Optional;
 
 /**
- * Checks which node may take which role in the repair of a placement. Nothing forces a repair, so these checks are
- * stricter than the checks of a maintenance.
+ * Checks which node is fit for which role when the operator spreads primaries and replicas over the workers. Such a
+ * placement repair is optional, so these checks are stricter than those of a maintenance.
  */
 public final class RepairChecks {
     private RepairChecks() {}
 
     /**
-     * Returns why the node must not become the primary of the owner's shard, as a clause that follows its name. Every
-     * difference in users or modules counts, because a repair does not read which of them are in use.
+     * Returns why the node must not replace the primary {@code owner}, as a clause that follows the node's name. Any
+     * missing ACL user or module rules the node out, because a placement repair does not check which ones clients use.
      */
     public static Optional<String> againstPromotion(Member node, Member owner) {
         return againstServing(node, owner)
@@ -51,7 +51,10 @@ public final class RepairChecks {
                 && ReplicationBacklogCheck.doesNotFit(primary, KeyLoss.NONE).isEmpty();
     }
 
-    /** A primary without slots may have keys or function libraries that the copy would delete. */
+    /**
+     * Returns whether the node can become a replica without losing data. A primary without slots can still have keys or
+     * function libraries, which the full copy would delete.
+     */
     private static boolean losesNothing(Member node, Member primary) {
         return !node.emptyPrimary()
                 || (node.report().orElseThrow().keys() == 0

@@ -91,8 +91,8 @@ final class SettingMismatches {
     /**
      * Returns a mismatch if the setting differs between the two servers in a way that matters.
      *
-     * @param matters receives the value of the source and the different value of the taker, and tells whether the
-     *     difference matters
+     * @param matters receives the present primary's value and the value of the node that takes over, and tells whether
+     *     clients would be affected
      */
     private Optional<TakeoverMismatch> differs(String name, BiPredicate<String, String> matters) {
         return from.setting(name)
@@ -116,8 +116,8 @@ final class SettingMismatches {
     }
 
     /**
-     * Returns whether the taker would not publish some keyspace events that the source publishes. A server publishes
-     * nothing without the flag {@code K} or {@code E}, whichever classes of events are on.
+     * Returns whether a server with the {@code notify-keyspace-events} value {@code own} would omit events that a
+     * server with {@code theirs} publishes. Without the flag {@code K} or {@code E}, a server publishes nothing.
      */
     private static boolean lacksEvents(String theirs, String own) {
         String published = own.replace("A", ALL_EVENTS);

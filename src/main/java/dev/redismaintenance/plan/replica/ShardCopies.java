@@ -58,8 +58,8 @@ public final class ShardCopies {
     }
 
     /**
-     * Returns whether one of these spares replicates the primary, or loads its first copy. The list of loans alone does
-     * not tell that, because a loan stays recorded after it has ended.
+     * Returns whether a node that the operator has borrowed as a temporary replica is replicating this primary, or
+     * loading its first copy. The list of loans alone does not tell, because a loan stays recorded after it has ended.
      */
     public static boolean hasBorrowed(ClusterView view, Member primary, List<Loan> loans) {
         return loans.stream()
@@ -67,7 +67,9 @@ public final class ShardCopies {
                 .anyMatch(spare -> spare.replicaOf(primary.id()) || isCopying(primary, spare));
     }
 
-    /** Returns whether a line of a primary's list of replicas has one of the known addresses of this node. */
+    /**
+     * Returns whether this entry of the primary's {@code INFO replication} has one of the replica's known addresses.
+     */
     static boolean leadsTo(ReplicaLink link, Member replica) {
         String host = link.address().host();
         return replica.pod().filter(p -> p.at(host)).isPresent()

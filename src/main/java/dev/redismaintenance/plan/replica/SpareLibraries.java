@@ -24,7 +24,10 @@ final class SpareLibraries {
                 : List.of();
     }
 
-    /** Returns why the spare would lose a library, with the fix, as a clause that follows its name. */
+    /**
+     * Returns why the empty primary would lose a function library as a temporary replica, and how to avoid that. The
+     * text continues a sentence that begins with the name of that node.
+     */
     static Optional<String> atRisk(Member spare, Member primary) {
         ServerProfile own = spare.profile().orElseThrow();
         if (spare.role() != Role.PRIMARY || !own.hasLibraries()) {
@@ -46,8 +49,8 @@ final class SpareLibraries {
                     + primary.name()
                     + ", or delete them");
         }
-        // min-replicas-to-write would refuse FUNCTION LOAD, because that is a write and an empty primary has no
-        // replicas
+        // the operator could not load the libraries back: FUNCTION LOAD is a write, and min-replicas-to-write refuses
+        // writes on a primary without replicas
         return spare.setting(Setting.MIN_REPLICAS_TO_WRITE)
                 .filter(demanded -> !demanded.equals("0"))
                 .map(demanded ->

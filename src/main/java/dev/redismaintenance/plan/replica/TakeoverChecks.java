@@ -58,7 +58,10 @@ public final class TakeoverChecks {
                 || (canReplicate(replica, primary) && format(replica).readsKeysOf(format(primary)));
     }
 
-    /** Returns whether the taker can read the giver's slots. Valkey's atomic migration sends commands, so no RDB version matters. */
+    /**
+     * Returns whether the receiving server ({@code taker}) can load the keys that {@code giver} sends in a slot
+     * migration. Valkey's atomic migration sends commands instead of RDB data, so the versions do not matter there.
+     */
     public static boolean readsSlotsOf(Member taker, Member giver) {
         return taker.report().isEmpty()
                 || giver.report().isEmpty()
@@ -67,10 +70,9 @@ public final class TakeoverChecks {
     }
 
     /**
-     * Returns why the taker cannot receive the giver's slots, or empty.
+     * Returns why slots must not migrate from {@code giver} to {@code taker}, or empty if nothing prevents that.
      *
-     * @param allowOneWay whether to accept a taker from which the giver, in its present version, could not take the
-     *     slots back
+     * @param allowOneWay whether to allow the migration even if the giver's version is too old to take the slots back
      */
     public static Optional<String> cannotTake(Member taker, Member giver, boolean allowOneWay) {
         if (!readsSlotsOf(taker, giver)) {

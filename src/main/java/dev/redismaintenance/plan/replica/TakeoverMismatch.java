@@ -3,7 +3,7 @@ package dev.redismaintenance.plan.replica;
 import java.util.Optional;
 
 /**
- * One difference between a primary and a node that is to take over from it.
+ * One ACL user, module or setting in which a primary differs from the node that is to take over from it.
  *
  * @param subject what differs, such as a user or a setting; the text is equal for the same difference on several nodes
  * @param difference a clause that follows the name of the node that takes over

@@ -23,21 +23,28 @@ public final class TakeoverMismatches {
 
     private TakeoverMismatches() {}
 
-    /** Returns whether the taker lacks something that the source has, or false if either node does not answer. */
+    /**
+     * Returns whether the node that takes over lacks an ACL user or a module of the source, or has a setting that
+     * clients would notice. Returns false if either node does not answer.
+     */
     public static boolean exist(Member source, Member taker) {
         return of(source, taker).findAny().isPresent();
     }
 
-    /** Returns why the taker must not take over, with the fix, as a clause that follows its name. */
+    /**
+     * Returns why a takeover would break the application, such as a missing ACL user that clients use, and how to fix
+     * that. The text continues a sentence that begins with the taker's name.
+     */
     public static Optional<String> obstacle(Member source, Member taker) {
         return join(of(source, taker).filter(TakeoverMismatch::breaks));
     }
 
     /**
-     * Returns why a node must not take its slots back from a primary (the giver) that also has slots of its own. The
-     * giver's clients may use only the giver's own slots, and would then not be affected. A difference is therefore
-     * ignored if a third primary differs from the giver in the same way, because these clients then cannot be using the
-     * whole cluster.
+     * Returns why a node must not take its slots back from a primary (the giver) that also has slots of its own.
+     *
+     * <p>For example, clients are connected to the giver as an ACL user that the node lacks. That normally prevents the
+     * move. But if a third primary lacks that user too, these clients cannot be using the whole cluster. They are
+     * assumed to use only the giver's own slots, so the missing user is ignored.
      */
     public static Optional<String> obstacleBesideOwnSlots(ClusterView view, Member giver, Member node) {
         Predicate<TakeoverMismatch> onlyThere = mismatch -> view.voters()

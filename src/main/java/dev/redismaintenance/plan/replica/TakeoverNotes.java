@@ -20,28 +20,35 @@ import java.util.stream.Stream;
 public final class TakeoverNotes {
     private static final int MOST_NOTES = 8;
 
-    /** @param compared false if the sentence only says that a permission is missing for the comparison */
+    /**
+     * One sentence for the status about how two servers differ in their ACL users, modules or settings.
+     *
+     * @param compared false if the sentence only says that the operator lacks a permission to compare the servers
+     */
     public record Note(boolean compared, String sentence) {}
 
     private TakeoverNotes() {}
 
     /**
-     * Returns the notes for the start of a maintenance: how the nodes that now own the target's slots differ from the
-     * target.
+     * Returns how the primaries that have taken over the slots of the node in maintenance differ from that node in
+     * their ACL users, modules or settings.
      */
     public static List<Note> entering(Situation s) {
         return bounded(s.target().stream().flatMap(node -> successors(s, node).flatMap(taker -> between(node, taker))));
     }
 
     /**
-     * Returns the notes for the return to service: how the target differs from the nodes from which it still has to
-     * take its slots back.
+     * Returns how a node that is returning to service differs, in its ACL users, modules or settings, from the
+     * primaries that still have its slots.
      */
     public static List<Note> leaving(Situation s) {
         return bounded(s.target().stream().flatMap(node -> successors(s, node).flatMap(giver -> between(giver, node))));
     }
 
-    /** Returns the differences as the end of the message of a step that moves slots. */
+    /**
+     * Returns sentences to append to the message of a slot migration. They say which ACL users, modules or settings
+     * differ on the receiving primaries.
+     */
     public static String remarks(ClusterView view, List<Transfer> transfers) {
         return remarks(transfers.stream()
                 .flatMap(t ->
@@ -93,8 +100,8 @@ public final class TakeoverNotes {
     }
 
     /**
-     * Warns if the source may be unable to log in at the taker. That matters only for a failover, after which the
-     * source replicates the taker. After a slot migration, the source does not replicate the taker.
+     * Warns if the old primary ({@code source}) might fail to authenticate at the new one ({@code taker}). That matters
+     * only for a failover, after which the old primary becomes a replica of the new one.
      */
     private static Optional<String> login(Member source, Member taker) {
         boolean failover = source.replicaOf(taker.id()) || taker.replicaOf(source.id());
