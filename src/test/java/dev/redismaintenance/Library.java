@@ -39,7 +39,10 @@ record Library(String group, String artifact, String version) {
         return managedBy(Path.of("pom.xml")).get(overrides().size());
     }
 
-    /** A BOM's family shares its group and its major version. Netty's tcnative, for example, has version numbers of its own. */
+    /**
+     * Returns whether this dependencyManagement entry sets the jar's version. A BOM is assumed to cover the jars with
+     * its group and its major version. That excludes Netty's tcnative, which has version numbers of its own.
+     */
     boolean setsVersionOf(Library jar) {
         if (isBom()) {
             return jar.group.startsWith(group) && jar.numbers()[0] == numbers()[0];
@@ -55,7 +58,10 @@ record Library(String group, String artifact, String version) {
         return Arrays.compare(numbers(), other.numbers()) < 0;
     }
 
-    /** Unlike the rest of Jackson, its annotations have no patch number. */
+    /**
+     * Returns whether this jar has the version that pom.xml sets. jackson-annotations has no patch number, so its 2.20
+     * matches Jackson 2.20.1.
+     */
     boolean hasVersionOf(Library override) {
         return artifact.equals("jackson-annotations")
                 ? override.version.startsWith(version + ".")

@@ -15,7 +15,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Grype accepts an exception without a reason, and an exception without a finding would hide every finding of its package. */
+/**
+ * Checks the list of findings that the vulnerability scanner Grype ignores. Grype itself requires no reason for an
+ * entry, and an entry that names no vulnerability would hide all findings of its package.
+ */
 class ScanExceptionsTest {
     private static final String FILE = ".grype.yaml";
 
@@ -39,7 +42,9 @@ class ScanExceptionsTest {
         }
     }
 
-    /** The exception for GHSA-qcxp-gm7m-4j5v depends on this. */
+    /**
+     * .grype.yaml ignores the vulnerability GHSA-qcxp-gm7m-4j5v only because the operator does not use these features.
+     */
     @Test
     void the_operator_uses_neither_the_path_permissions_nor_the_static_files_of_quarkus() throws IOException {
         Path resources = Path.of("src/main/resources");

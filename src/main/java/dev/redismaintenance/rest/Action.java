@@ -4,7 +4,7 @@ import dev.redismaintenance.api.Mode;
 import java.util.Arrays;
 import java.util.Map;
 
-/** An action that a client can request for a node. */
+/** An operation that a REST client can request for a Redis node. Redis Enterprise calls it an "action". */
 enum Action {
     MAINTENANCE_ON("maintenance_on", Mode.On),
     MAINTENANCE_OFF("maintenance_off", Mode.Off);
@@ -25,7 +25,7 @@ enum Action {
         this.mode = mode;
     }
 
-    /** Returns the action with this name in a path. */
+    /** Returns the action that a URL path names, such as {@code maintenance_on}. */
     static Action parse(String apiName) throws RestException {
         if (UNSUPPORTED.containsKey(apiName)) {
             throw RestException.badRequest(UNSUPPORTED.get(apiName));
@@ -49,7 +49,10 @@ enum Action {
         return mode;
     }
 
-    /** Returns the key of the annotation that records the last request for this action (see {@link NodeAction}). */
+    /**
+     * Returns the key of the annotation in which a NodeMaintenance records the ID and the time of the last
+     * {@code maintenance_on} or {@code maintenance_off} call (see {@link NodeAction}).
+     */
     String annotation() {
         return "redis-maintenance.dev/rest-" + apiName.replace('_', '-');
     }

@@ -57,7 +57,10 @@ final class ActionEndpoints {
         return Json.object().put("status", "queued").put("task_id", id).put("action_uid", id);
     }
 
-    /** Refuses a maintenance_off that would complete without the effect that the caller expects. */
+    /**
+     * Refuses a maintenance_off call that would report success without doing what the caller expects. For example, the
+     * node would stay in maintenance because another client's NodeMaintenance keeps it there.
+     */
     private static void requireSomethingToEnd(RestRequest call, Node node, boolean namesSnapshot) throws RestException {
         if (node.otherName().isPresent()) {
             throw heldByOther(node, node.otherName().get());
@@ -74,8 +77,9 @@ final class ActionEndpoints {
     }
 
     /**
-     * Also checks the pod's maintenance label and annotation, because a node stays in maintenance if its
-     * NodeMaintenance was removed by force.
+     * Returns whether the node is in maintenance, or entering or leaving it. The pod's maintenance label and annotation
+     * are checked too, because they remain if somebody removes the NodeMaintenance without letting the operator restore
+     * the node.
      */
     private static boolean inMaintenance(RestRequest call, Node node) throws RestException {
         boolean underWay = node.own()
@@ -107,7 +111,10 @@ final class ActionEndpoints {
         return toJson(Node.fromPath(call).find(action).orElseThrow(() -> notRequested(action)));
     }
 
-    /** Cancels a running action, or clears one that has ended. A node whose maintenance_on has completed stays in maintenance. */
+    /**
+     * Handles DELETE for a maintenance_on or maintenance_off call: cancels it if it is still running, and otherwise
+     * removes its record. Removing the record of a completed maintenance_on leaves the node in maintenance.
+     */
     JsonNode cancelOrClear(RestRequest call) throws RestException {
         Action action = Action.parse(call.parameter("action"));
         Node node = Node.fromPath(call);
@@ -129,8 +136,8 @@ final class ActionEndpoints {
             throw RestException.conflict(
                     "leaving maintenance cannot be cancelled; to go back into it, ask for maintenance_on");
         } else {
-            // A maintenance_on that has failed half-way is switched off too. Otherwise it would resume as soon as the
-            // cause of the failure is gone.
+            // Cancelling a maintenance_on sets the NodeMaintenance to Off, even if it has already failed half-way.
+            // Otherwise the operator would resume it as soon as the cause of the failure is gone.
             ObjectNode off = ActionOptions.toSpec(Action.MAINTENANCE_OFF, Json.object(), List.of());
             String cancelled = task.finalAnnotation(ActionState.cancelled);
             call.client().patch(own, Json.object().put(action.annotation(), cancelled), off);
@@ -209,7 +216,7 @@ final class ActionEndpoints {
         if (task.state() == ActionState.failed) {
             json.put("error_code", task.errorCode()).put("error_message", task.message());
         } else if (task.state() == ActionState.completed && !task.message().isEmpty()) {
-            // The message lists what could not be restored.
+            // A call can complete although some roles, slots or settings were not restored. The message lists them.
             json.put("message", task.message());
         }
         return json;

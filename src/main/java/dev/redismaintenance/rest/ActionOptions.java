@@ -13,7 +13,7 @@ import java.util.TreeSet;
  */
 final class ActionOptions {
     static final String SNAPSHOT_NAME = "snapshot_name";
-    /** The limit is the same as in the rladmin plugin, which accepts numbers of up to six digits. */
+    /** The highest {@code max_concurrent_actions}. The kubectl rladmin plugin has the same limit of six digits. */
     private static final int MAX_MOVES = 999_999;
 
     private static final int MAX_ECHOED_LENGTH = 60;
@@ -64,8 +64,9 @@ final class ActionOptions {
     private static ObjectNode onSpec(JsonNode body, List<String> databases) throws RestException {
         checkEvictDbs(body.path("evict_dbs"), databases);
         flag(body, "evict_active_active_replica", true);
-        // In Redis Enterprise, demote_node concerns the master of the cluster manager, which does not exist here.
-        // Passing it on as demoteNode would refuse a primary without a replica.
+        // demote_node is validated and then ignored. In Redis Enterprise, it concerns the cluster manager, which does
+        // not exist here. Our spec.demoteNode means something else: with it, the operator would refuse the maintenance
+        // of a primary that has no replica.
         flag(body, "demote_node", false);
         boolean evicts = flag(body, "evict_ha_replica", true) && !flag(body, "keep_slave_shards", false);
         return commonSpec(Action.MAINTENANCE_ON)

@@ -10,7 +10,10 @@ import dev.redismaintenance.plan.Reason;
 import java.util.Optional;
 import java.util.Set;
 
-/** The state of an action, as Redis Enterprise names it. Clients treat any other name as still running. */
+/**
+ * The state of a maintenance_on or maintenance_off call of the REST API. The names are those of Redis Enterprise,
+ * because its clients treat any other name as still running.
+ */
 enum ActionState {
     queued,
     running,
@@ -22,8 +25,8 @@ enum ActionState {
     private static final Set<String> QUEUED = Set.of(Reason.WaitingForTurn.name(), Reason.WaitingForLease.name());
 
     /**
-     * Returns the state of the action that the spec currently requests. The state is completed only if the status has
-     * Ready=True for the current generation.
+     * Returns how far the operator has got with entering or leaving maintenance, whichever the spec requests now. The
+     * state is completed only if the status has Ready=True for the current generation.
      */
     static ActionState of(NodeMaintenance m) {
         Optional<Condition> ready =
@@ -34,8 +37,8 @@ enum ActionState {
         if (ready.get().getStatus() == ConditionStatus.True) {
             return completed;
         }
-        // HeldByOthers counts as failed, because the action cannot complete until somebody ends the other maintenance
-        // of the node.
+        // HeldByOthers means that another NodeMaintenance keeps the node in maintenance. The REST API reports that as
+        // failed, because the call cannot complete until somebody ends that other maintenance.
         if (ReportedStatus.is(m, ConditionType.Stalled)
                 || ready.get().getReason().equals(Reason.HeldByOthers.name())) {
             return failed;

@@ -10,14 +10,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A Redis node and the NodeMaintenances of its pod.
+ * A Redis node as the REST API sees it, with the NodeMaintenances of its pod.
  *
  * @param own the NodeMaintenance that the REST API creates and changes. The rladmin plugin uses the same resource
- * @param shown the NodeMaintenance whose actions the REST API reports: {@code own}, or else the first that another
+ * @param shown the NodeMaintenance whose progress the REST API reports: {@code own}, or else the first that another
  *     client has created
  * @param otherName the name of another client's NodeMaintenance that keeps the pod in maintenance. If that resource
  *     belongs to the maintenance of a whole worker, this is the name of the worker's NodeMaintenance
- * @param stalledEnd the name of another client's NodeMaintenance that is stalled while it returns the pod to service
+ * @param stalledEnd the name of another client's NodeMaintenance that cannot return the pod to service until a user
+ *     acts
  */
 record Node(
         int uid,
@@ -51,7 +52,8 @@ record Node(
 
     /** Returns the node that the path names. Its pod must exist or have a NodeMaintenance. */
     static Node fromPath(RestRequest call) throws RestException {
-        // This list comes first, because it is also the check that the caller may learn anything about the node.
+        // The NodeMaintenances are listed first, with the caller's token. So a caller without permission gets an error
+        // before it can learn whether the node exists.
         List<NodeMaintenance> all = call.client().maintenances();
         RestException unknown =
                 RestException.notFound("node_not_exist", "there is no such node; /v1/nodes has their uids");

@@ -16,10 +16,11 @@ import java.util.UUID;
 import java.util.regex.Pattern;
 
 /**
- * A maintenance_on or maintenance_off action on a node, derived from the node's NodeMaintenance. The ID and the time of
- * each action are stored in an annotation of that resource, so that every operator pod gives the same answer. The
- * annotation's value is {@code ID TIME}. It becomes {@code ID TIME STATE} once the action is cancelled or the opposite
- * action follows.
+ * One maintenance_on or maintenance_off call of the REST API with its progress. Redis Enterprise calls this an
+ * "action". It is derived from the node's NodeMaintenance, so every operator pod gives the same answer.
+ *
+ * <p>An annotation of that resource stores the call as {@code ID TIME}. The value becomes {@code ID TIME STATE} once
+ * the call is cancelled or the opposite call follows.
  *
  * @param id the task_id and action_uid of Redis Enterprise
  * @param percent the progress of moving the data away from the node, or back to it
@@ -47,13 +48,17 @@ record NodeAction(
         return id + " " + TimeText.of(now);
     }
 
-    /** Returns empty if the action was never requested or was cleared. */
+    /**
+     * Returns the node's last maintenance_on or maintenance_off, whichever {@code action} names. Returns empty if no
+     * client has requested it, or a client has deleted its record.
+     */
     static Optional<NodeAction> of(NodeMaintenance m, int node, Action action) {
         Action current = currentAction(m);
         Optional<String[]> recorded =
                 Optional.ofNullable(annotations(m).get(action.annotation())).map(value -> value.split(" "));
         if (recorded.isEmpty()) {
-            // A resource without any of the annotations was created by kubectl or the rladmin plugin.
+            // The REST API records each call in an annotation. So a NodeMaintenance without any of these annotations
+            // was created elsewhere, such as by kubectl or the rladmin plugin.
             boolean foreign =
                     Arrays.stream(Action.values()).map(Action::annotation).noneMatch(annotations(m)::containsKey);
             return foreign && current == action
@@ -73,14 +78,17 @@ record NodeAction(
         return Optional.of(new NodeAction(action, node, words[0], requestedAt, state, percent, "", ""));
     }
 
-    /** Returns the action that the resource requests now. */
+    /** Returns whether the NodeMaintenance asks to enter or to leave maintenance. Its deletion means leaving. */
     static Action currentAction(NodeMaintenance m) {
         return m.getMetadata().getDeletionTimestamp() == null
                 ? Action.of(m.getSpec().getMode())
                 : Action.MAINTENANCE_OFF;
     }
 
-    /** Returns the annotation value that keeps this action's result once the status describes the next action. */
+    /**
+     * Returns the annotation value that records how this REST call has ended. The status of the NodeMaintenance cannot
+     * keep that result, because the next call overwrites the status.
+     */
     String finalAnnotation(ActionState result) {
         return annotation(id, requestedAt) + " " + result;
     }

@@ -5,8 +5,8 @@ import io.vertx.core.http.HttpConnection;
 import java.util.OptionalLong;
 
 /**
- * Closes a connection whose next request does not arrive in time. The idle timeout of the server is not enough, because every byte resets
- * it. The event loop and the worker threads both call an instance.
+ * Closes a connection to the REST API whose next request is not complete in time, so that slow clients cannot occupy
+ * all connections. The server's idle timeout is not enough, because every byte resets it. This class is thread-safe.
  */
 final class RequestDeadline {
     private static final long MILLIS = 10_000;
@@ -40,7 +40,11 @@ final class RequestDeadline {
         }
     }
 
-    /** @param loggedIn whether the API server has accepted the caller's token; only such a caller may keep the connection idle */
+    /**
+     * Notes that a response was sent. The deadline for the next request starts now, unless the client is authenticated.
+     *
+     * @param loggedIn whether the Kubernetes API server has accepted the client's token
+     */
     synchronized void answered(boolean loggedIn) {
         if (--unanswered <= 0 && !loggedIn) {
             start();

@@ -79,7 +79,10 @@ final class RestRoutes {
         router.route().handler(RestRoutes::refuseUnmatched);
     }
 
-    /** Matches the path as it was sent. With normalisation, a {@code ..} in a script's variable could select another node. */
+    /**
+     * Adds a route that matches the path exactly as it was sent. Otherwise, a {@code ..} from a script's variable could
+     * select the wrong node: {@code /v1/nodes/1/../2} would mean node 2.
+     */
     private void add(Router router, HttpMethod method, String path, Endpoint endpoint) {
         router.route(method, path).useNormalizedPath(false).handler(context -> answer(context, endpoint));
         // The router's own 405 has no JSON body, and it does not pass the allowed methods to an error handler.

@@ -173,8 +173,8 @@ public final class RestServer implements AutoCloseable {
             request.end().onComplete(whole -> deadline.received());
             request.response().bodyEndHandler(sent -> deadline.answered(RestRoutes.provesLogin(request)));
         });
-        // Every body is JSON, but curl -d sends a form content type, which BodyHandler would decode.
-        // The server has already answered Expect, and BodyHandler would answer it again.
+        // Two headers are hidden from BodyHandler. With the Content-Type of curl -d, it would decode the JSON body as a
+        // form. With Expect, it would send "100 Continue", which the server has already sent.
         request.headers().remove(HttpHeaders.CONTENT_TYPE).remove(HttpHeaders.EXPECT);
         router.handle(request);
     }

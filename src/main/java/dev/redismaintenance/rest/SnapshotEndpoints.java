@@ -15,9 +15,10 @@ import java.util.UUID;
 import java.util.regex.Pattern;
 
 /**
- * The endpoints for the snapshots of a node. In Redis Enterprise, a snapshot's name is unique per node. Here a snapshot
- * is a ConfigMap, whose name must be unique in the namespace and cannot contain an underscore. So the snapshot
- * nightly_1 of the pod cache-0 is stored as cache-0.nightly.1. The rladmin plugin uses the same names.
+ * The endpoints for the snapshots of a node, which record roles, slots and settings, but no keys. In Redis Enterprise,
+ * a snapshot's name is unique per node. Here a snapshot is a ConfigMap, whose name must be unique in the namespace and
+ * cannot contain an underscore. So the snapshot nightly_1 of the pod cache-0 is stored as cache-0.nightly.1. The
+ * rladmin plugin uses the same names.
  */
 final class SnapshotEndpoints {
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9]([A-Za-z0-9_-]*[A-Za-z0-9])?");

@@ -10,8 +10,9 @@ public sealed interface ClientFilter {
     record Subscribers() implements ClientFilter {}
 
     /**
-     * Selects the connections whose last command has {@code rejected_calls} in {@code INFO commandstats}. The server
-     * counts every redirection there, so the result includes the clients that are being redirected.
+     * Selects the clients that may be getting MOVED or ASK redirections. Redis counts redirections only per command, as
+     * {@code rejected_calls} in {@code INFO commandstats}. So this filter selects each connection whose last command
+     * has such rejections.
      */
     record RejectedCommand() implements ClientFilter {}
 

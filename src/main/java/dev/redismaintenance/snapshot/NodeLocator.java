@@ -15,16 +15,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Finds the pod of the node that a snapshot recorded. Usually the pod still has the recorded name. Deployments and many
- * custom controllers recreate a pod under another name, with or without its volume. The candidates are then, in this
- * order:
+ * Finds the pod that now runs a Redis node in maintenance, from the snapshot that was taken when the maintenance began.
+ * Usually the pod still has its name. But Deployments and many custom controllers recreate a pod under another name,
+ * with or without its volume. The candidates are then, in this order:
  *
  * <ol>
- * <li>the pod whose server has the recorded node id;</li>
- * <li>the pod that this maintenance has already marked, so that an earlier choice is kept;</li>
+ * <li>the pod whose server has the recorded node ID;</li>
+ * <li>the pod that already has this maintenance's annotation, so that an earlier choice is kept;</li>
  * <li>the pod with the recorded volume claims;</li>
- * <li>a pod of the same controller that holds no other node of the recorded cluster. Several such pods cannot be
- *     distinguished, so the first by name is taken.</li>
+ * <li>the first pod by name that has the same controller and runs no other node of the recorded cluster.</li>
  * </ol>
  */
 public final class NodeLocator {
@@ -62,7 +61,7 @@ public final class NodeLocator {
                         p -> nodeIds.apply(p.name())
                                 .filter(recorded.node()::equals)
                                 .isPresent())
-                // an evicted pod can remain for a long time beside its replacement
+                // The old name matches only a running pod, because an evicted pod can remain beside its replacement.
                 .or(() -> first(pods, p -> named.test(p) && p.running() && !p.terminating()))
                 .or(() -> first(pods, p -> marked(p) && !p.terminating()))
                 .or(() -> first(pods, p -> hasClaims(p) && available(p)))
@@ -70,7 +69,10 @@ public final class NodeLocator {
                 .or(() -> first(pods, named));
     }
 
-    /** Returns whether the node could be in this pod of another name, without comparing it with other pods. */
+    /**
+     * Returns whether this pod could be the replacement, under another name, of the pod in the snapshot. Another pod
+     * might fit better.
+     */
     public static boolean mayBeIn(Snapshot snapshot, PodFacts pod) {
         NodeLocator one = new NodeLocator(snapshot, name -> Optional.empty());
         return one.available(pod) && (one.hasClaims(pod) || one.hasController(pod));
@@ -89,8 +91,8 @@ public final class NodeLocator {
     }
 
     /**
-     * Returns whether the pod has the recorded controller. The controller identifies only a node without volumes,
-     * because any other node comes back with its volumes.
+     * Returns whether the pod has the same controller, such as a ReplicaSet, as the pod in the snapshot. Returns false
+     * if that pod had volumes, because its replacement is then recognized by those volumes.
      */
     private boolean hasController(PodFacts pod) {
         return recorded.volumes().isEmpty()
@@ -103,7 +105,10 @@ public final class NodeLocator {
                         .isPresent();
     }
 
-    /** Returns whether the names differ only in their ordinal. Such names are stable, so another ordinal is another pod. */
+    /**
+     * Returns whether the names differ only in their ordinal, like cache-0 and cache-1. A StatefulSet recreates a pod
+     * under the same name, so neither pod can be the replacement of the other.
+     */
     private static boolean sameStatefulSet(String one, String other) {
         Matcher a = ORDINAL.matcher(one);
         Matcher b = ORDINAL.matcher(other);

@@ -10,7 +10,10 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Writes a {@link RepairRecord} as the annotation of a ProtectedCluster, with one line for each fact, and reads it. */
+/**
+ * Converts the progress of a placement repair ({@link RepairRecord}) to and from the text of an annotation on the
+ * ProtectedCluster. Each line begins with a word that says what it records, such as {@code move} or {@code failover}.
+ */
 public final class RepairRecordText {
     public static final String ANNOTATION = "redis-maintenance.dev/repair";
 
@@ -43,7 +46,8 @@ public final class RepairRecordText {
     }
 
     /**
-     * A line with an unknown first word is skipped, so that a later version can add facts.
+     * Parses the annotation. A line with an unknown first word is skipped, so that this operator can still read what a
+     * later version has written.
      *
      * @throws IllegalArgumentException if a known line cannot be read
      */

@@ -13,18 +13,18 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Builds the snapshot that replaces a pod's earlier snapshot when the pod enters a second maintenance before the first
- * has ended.
+ * Merges two snapshots (records of roles, slots and settings) when a pod enters a second maintenance before the first
+ * has ended. The operator keeps only one snapshot for each pod, and restores the cluster from it afterwards.
  */
 public final class SnapshotMerger {
 
     private SnapshotMerger() {}
 
     /**
-     * Merges the present state of the cluster into the earlier snapshot.
+     * Merges the present state of the cluster into the snapshot of a pod's earlier maintenance.
      *
-     * @param requests the requests that still use the earlier snapshot
-     * @param present the present placement of the cluster, recorded for the new request
+     * @param requests the NodeMaintenances that still use the earlier snapshot
+     * @param present the present roles, slots and workers of the cluster's pods, recorded for the new NodeMaintenance
      */
     public static Snapshot of(Snapshot earlier, List<SnapshotRequestList.Entry> requests, Placement present) {
         List<SnapshotRequestList.Entry> added =
@@ -89,8 +89,8 @@ public final class SnapshotMerger {
                 .flatMap(List::stream)
                 .distinct()
                 .toList();
-        // the node's present ID is dropped only from the end of the list. A pod can restart with the files of its first
-        // ID, and that ID then stays in the list
+        // The result lists the pod's former node IDs, so its present ID is dropped, but only from the end. Example: a
+        // pod had ID A, then B, and restarts with the files of A. The list then stays [A, B].
         boolean hasLastId =
                 ids.get(ids.size() - 1).equals(later.placement().orElseThrow().node());
         return hasLastId ? ids.subList(0, ids.size() - 1) : ids;

@@ -8,9 +8,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Writes and reads the stored text of a {@link SnapshotRequestList}. The text is a comma-separated list of {@code UID=WORKER}. An
- * entry is followed by {@code /visits} and {@code /superseded} if these flags are set. The names of the replaced
- * snapshots follow after a semicolon.
+ * Converts the list of NodeMaintenances that share a snapshot ({@link SnapshotRequestList}) to and from text. An
+ * example is {@code UID1=worker-1/superseded,UID2=worker-2/visits;OLD}. Each entry has the UID of a NodeMaintenance,
+ * the pod's worker, and optional flags. The names of replaced snapshots follow after the semicolon.
  */
 public final class SnapshotRequestListText {
 

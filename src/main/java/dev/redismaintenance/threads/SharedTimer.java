@@ -12,8 +12,8 @@ import org.slf4j.LoggerFactory;
 public final class SharedTimer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SharedTimer.class);
     /**
-     * Two checks may be blocked on the API server at the same time. The third thread is for the check that verifies the
-     * maintenances that report Ready, which must run on time.
+     * Two periodic checks can be blocked on the API server at the same time. The third thread is left for the check
+     * that each maintenance with Ready=True is still safe, which must run on time.
      */
     private static final int THREADS = 3;
 

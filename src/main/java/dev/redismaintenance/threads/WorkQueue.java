@@ -60,10 +60,12 @@ public final class WorkQueue<K> {
     }
 
     /**
-     * Schedules the work for this key as soon as possible, and never blocks. If the previous run has asked to be
-     * repeated, the next run first waits as long as the previous run took. That pause is limited by
-     * {@link #LONGEST_PAUSE} and by the requested delay. Without the pause, ten restarting pods keep a core busy and
-     * make the webhook answer late (measured).
+     * Schedules the work for this key as soon as possible, and never blocks.
+     *
+     * <p>If the previous run has asked to be repeated, the key first rests as long as that run took. For example, after
+     * a run of 200 ms, the next run starts at least 200 ms later. The rest is at most {@link #LONGEST_PAUSE}, and at
+     * most the delay that the run has asked for. Without it, ten restarting pods keep a core busy and make the webhook
+     * answer late (measured).
      */
     public synchronized void add(K key) {
         if (running.replace(key, true) == null) {

@@ -106,10 +106,10 @@ record AdmissionRequest(Map<String, String> fields, Set<String> restarted) {
     }
 
     /**
-     * Returns the disruption that the request asks for, or empty if the request is exempt and always passes at once.
-     * The webhook's configuration has the same exemptions. They are repeated here, so that even an edited configuration
-     * cannot delay forced deletions, kubelets or the operator's own pods. The deletion of a collection is exempt too,
-     * because it names no pod.
+     * Returns how the request would stop a pod (eviction, deletion or resize), or empty if the webhook always allows it
+     * at once. The ValidatingWebhookConfiguration already filters out deletions without a grace period, deletions by
+     * kubelets, and the operator's own pods. These filters are repeated here in case somebody edits the configuration.
+     * The deletion of a collection is allowed too, because it names no pod.
      */
     Optional<Disruption> disruption(String ownNamespace) {
         boolean pod = text(GROUP).isEmpty()
@@ -134,8 +134,9 @@ record AdmissionRequest(Map<String, String> fields, Set<String> restarted) {
     }
 
     /**
-     * Returns whether the caller has forced the deletion with a grace period of 0. A pod whose own grace period is 0
-     * does not count, because the API server fills in that value before it calls the webhook ({@code BeforeDelete}).
+     * Returns whether the caller has asked for a grace period of 0, as {@code kubectl delete --force} does. Returns
+     * false if the pod's spec has a grace period of 0, because the API server then copies that 0 into ordinary
+     * deletions too ({@code BeforeDelete}).
      */
     private boolean isForced() {
         return text(GRACE_PERIOD).equals("0") && !text(USUAL_GRACE_PERIOD).equals("0");

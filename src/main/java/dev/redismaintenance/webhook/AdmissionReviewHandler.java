@@ -47,9 +47,9 @@ final class AdmissionReviewHandler {
     }
 
     /**
-     * Returns how long the policy may take to decide. For a request that may be refused, half of the API server's
-     * timeout is reserved for the network, because a refusal that arrives too late lets the pod stop. A deletion or a
-     * resize is allowed in any case, so the policy may use all of the timeout but {@link #NETWORK_TIME}.
+     * Returns how long the webhook can take to decide. If the answer could be a refusal, the limit is half of the API
+     * server's timeout, because a refusal that arrives too late lets the pod stop. A deletion or a resize is only
+     * delayed and never refused, so it gets all of the timeout but {@link #NETWORK_TIME}.
      */
     private static Duration patience(Disruption disruption, Duration timeout) {
         Duration half = timeout.dividedBy(2);

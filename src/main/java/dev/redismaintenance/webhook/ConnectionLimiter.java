@@ -21,14 +21,17 @@ import java.util.stream.Stream;
 /**
  * Limits and closes the connections of the webhook's server, without making a call of the API server fail.
  *
- * <p>A connection is "unverified" until a request on it has shown the webhook's token. Unverified connections have
- * their own limit, at which the oldest is closed, so that idle connections of other clients cannot lock the API server
- * out. They have no short timeout, because Go's HTTP client keeps spare connections that it has not used yet.
+ * <p>A connection is "unverified" until a request on it has shown the secret token that identifies the API server. When
+ * there are too many unverified connections, the oldest is closed, so that other clients cannot lock the API server
+ * out. A short timeout is not used instead, because the API server's Go client opens connections before it needs them.
  *
  * <p>Only the event loop of the server may use an instance.
  */
 final class ConnectionLimiter {
-    /** A drain evicts all pods of a worker at once, 110 by default, with up to two calls each. This is enough for four workers. */
+    /**
+     * The limit of connections that have not yet authenticated. It suffices to drain four workers at once: each has up
+     * to 110 pods by default, and each eviction causes up to two calls of the webhook.
+     */
     static final int UNVERIFIED_LIMIT = 1024;
 
     /**
@@ -81,7 +84,10 @@ final class ConnectionLimiter {
         busy.add(connection);
     }
 
-    /** Returns whether the connection may stay open after its answer, and then counts it as idle. */
+    /**
+     * Moves the connection to the idle connections after a response. Returns false if the caller has to close it
+     * instead, for example because too many connections are idle.
+     */
     boolean keep(HttpConnection connection) {
         return idle.size() < IDLE_LIMIT && busy.remove(connection) && idle.add(connection);
     }
@@ -100,9 +106,10 @@ final class ConnectionLimiter {
     }
 
     /**
-     * Closes a connection that has no call under way, after sending an unrequested 503 with Retry-After. A request may
-     * already be on its way, and Go does not repeat a POST whose connection was closed. With the 503, client-go repeats
-     * such a request ({@code rest/with_retry.go}). A client that has sent nothing just drops the connection.
+     * Closes an idle connection, after sending a 503 with Retry-After that no request has asked for. The API server
+     * might be sending a request at this very moment. If the connection were only closed, that call would fail, because
+     * Go does not repeat a POST. With the 503, client-go repeats it ({@code rest/with_retry.go}). A client that has
+     * sent nothing just drops the connection.
      */
     private void closeIfUnused(HttpConnection connection) {
         if (!unverified.remove(connection) && !idle.remove(connection)) {

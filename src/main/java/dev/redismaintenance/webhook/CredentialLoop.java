@@ -19,8 +19,9 @@ import org.slf4j.LoggerFactory;
 final class CredentialLoop {
     private static final Logger LOG = LoggerFactory.getLogger(CredentialLoop.class);
     /**
-     * The limit of writes in one run. A repair takes three writes, and some may lose a race with other operator pods.
-     * If the limit is reached, some other program keeps changing the objects.
+     * The limit of writes to the webhook's Secret and configuration in one run. Bringing both up to date takes three
+     * writes, and some can conflict with those of other operator pods. If the limit is reached, some other program
+     * keeps changing the objects.
      */
     private static final int MAX_WRITES = 8;
 
@@ -32,8 +33,9 @@ final class CredentialLoop {
     private final Optional<MountedCertificate> mounted;
     private Credentials served = Credentials.NONE;
     /**
-     * The entries of the configuration at the last read, if they matched {@link #served}. The value is empty after a
-     * problem and during a renewal, which makes the next run read the objects again.
+     * The entries of the ValidatingWebhookConfiguration at the last read, if they matched the credentials that this pod
+     * uses. The value is empty after an error and while the credentials are renewed, which makes the next run ask the
+     * API server again.
      */
     private Optional<List<WebhookRegistration>> agreed = Optional.empty();
 
@@ -54,9 +56,9 @@ final class CredentialLoop {
     }
 
     /**
-     * Updates the objects and the server, and returns normally if the API server can then call this pod. The objects
-     * are read only if they may have changed or a write is due, so every write is based on a new read. A change that
-     * the watches miss is noticed at the latest when the token is next replaced.
+     * Brings the Secret, the ValidatingWebhookConfiguration and this pod's HTTPS server up to date. Throws if the API
+     * server cannot call this pod. To save requests, the two objects are read only if they might have changed, and
+     * before each write. A change that the watches miss is therefore noticed when the token is next replaced.
      */
     void run() throws WebhookProblem {
         Instant now = clock.instant();
@@ -72,8 +74,9 @@ final class CredentialLoop {
     private void reconcile() throws WebhookProblem {
         agreed = Optional.empty();
         for (int writes = 0; writes < MAX_WRITES; writes++) {
-            // The configuration is read before the Secret. If another pod meanwhile updates the configuration from a
-            // newer Secret, this pod's write of the outdated values fails with a conflict.
+            // The order of the reads matters. If another pod renews the Secret and the webhook configuration in
+            // between, this pod holds an old resourceVersion of the configuration, so it cannot overwrite the new
+            // token.
             List<WebhookRegistration> registered = objects.registrations();
             Credentials stored = read(registered);
             Instant now = clock.instant();
@@ -82,8 +85,8 @@ final class CredentialLoop {
             }
             Optional<Step> step = planner.next(stored, served, registered, now);
             if (step.isEmpty()) {
-                // During a renewal, every run reads the objects instead of relying on the watches, because each pod has
-                // to notice a stage before that stage ends.
+                // While the credentials are renewed, every run reads the Secret instead of relying on a watch. Each
+                // stage of a renewal lasts only a fixed time, in which every operator pod has to notice it.
                 agreed = stored.renewing() ? Optional.empty() : Optional.of(registered);
                 serveMounted(registered, now);
                 return;
@@ -95,16 +98,17 @@ final class CredentialLoop {
     }
 
     /**
-     * Reads the credentials from the Secret. If that fails, the token in the configuration is still replaced on time,
-     * with the key that this pod has in memory. Otherwise the token would expire.
+     * Reads the credentials from the Secret. If that fails, this method still renews the token in the webhook's URL
+     * before it throws, with the key that this pod has in memory. Otherwise the token would expire, and the webhook
+     * would reject the API server's calls.
      */
     private Credentials read(List<WebhookRegistration> registered) throws WebhookProblem {
         try {
             return objects.credentials();
         } catch (WebhookProblem problem) {
             Instant now = clock.instant();
-            // The token is replaced only if it comes from this pod's key. Other pods may have registered the token of a
-            // newer key, which this pod cannot read and must not overwrite.
+            // The Secret is unreadable, so this pod's key might be outdated. The pod renews the token in the webhook's
+            // URL only if that token comes from its own key. Otherwise it could overwrite a newer one.
             boolean own = registered.stream()
                     .allMatch(entry ->
                             served.accepts(entry.path(), now, settings.timing().tokenPeriod()));

@@ -5,9 +5,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides the next write to the webhook's Secret or its ValidatingWebhookConfiguration. A renewal has three stages.
- * First the new credential is trusted, then the pods serve it, and finally the old credential is dropped. A stage ends
- * once the configuration has matched it for {@link WebhookSettings.Timing#settle()}.
+ * Decides the next write to the webhook's Secret or its ValidatingWebhookConfiguration. The certificate and the token
+ * key are renewed in three stages, so that no call fails. First the new pair is trusted, then the operator pods use it,
+ * and finally the old pair is dropped. A stage ends once the configuration has matched it for
+ * {@link WebhookSettings.Timing#settle()}.
  */
 final class CredentialPlanner {
     /** A certificate is renewed in the last third of its lifetime, as cert-manager does it. */
@@ -15,12 +16,12 @@ final class CredentialPlanner {
 
     private final WebhookSettings settings;
 
-    /** One write. */
+    /** One write to the webhook's Secret or to its ValidatingWebhookConfiguration. */
     sealed interface Step {}
 
     /**
-     * Generates a credential and stores it in the Secret. It becomes the next credential if {@code kept} has a current
-     * credential, and otherwise the current credential.
+     * Generates a new token key and certificate, and stores them in the Secret. If {@code kept} has a pair that is in
+     * use, the new pair is stored beside it as its successor. Otherwise the new pair is used at once.
      */
     record Issue(Credentials kept) implements Step {
         Credentials with(Credential issued) {
@@ -50,8 +51,9 @@ final class CredentialPlanner {
     /** @param served the credentials that this pod's server currently uses */
     Optional<Step> next(Credentials stored, Credentials served, List<WebhookRegistration> registered, Instant now) {
         if (!usable(stored.current(), now)) {
-            // If somebody has emptied the Secret, an ordinary renewal starts from the credential that this pod serves.
-            // So no call fails meanwhile, and the old keys are still revoked at the end.
+            // The Secret has no usable credential, for example because somebody has emptied it. This pod writes back
+            // the credential that it still uses, together with a successor. So no webhook call fails, and the old
+            // credential is revoked when that renewal ends.
             boolean keep = usable(served.current(), now);
             return Optional.of(new Issue(keep ? Credentials.of(served.current().orElseThrow()) : Credentials.NONE));
         }
@@ -68,8 +70,8 @@ final class CredentialPlanner {
     Optional<Step> register(Credentials credentials, List<WebhookRegistration> registered, Instant now) {
         TokenKey key = credentials.current().orElseThrow().tokenKey();
         String path = key.path(now, settings.timing().tokenPeriod());
-        // A pod whose clock is ahead may already have written the token of the next period. That token is kept, because
-        // the two pods would otherwise overwrite each other in turns.
+        // The token in the webhook's URL changes with each period of time. An operator pod whose clock is ahead might
+        // already have written the next token. That token is kept, or the two pods would overwrite each other in turns.
         String ahead = key.path(
                 now.plus(settings.timing().tokenPeriod()), settings.timing().tokenPeriod());
         Optional<String> bundle = settings.issuesCertificate() ? Optional.of(credentials.bundle()) : Optional.empty();
@@ -85,7 +87,8 @@ final class CredentialPlanner {
         if (!stored.renewing()) {
             return due(current, now) ? Optional.of(new Issue(stored)) : Optional.empty();
         }
-        // A stored time far in the future is ignored. It comes from a wrong clock, and would block the renewal.
+        // The Secret records when the present stage of the renewal began. A time far in the future is ignored, because
+        // it comes from a wrong clock and would block the renewal.
         Optional<Instant> since = stored.registeredAt()
                 .filter(time -> time.isBefore(now.plus(settings.timing().tokenPeriod())));
         if (since.isEmpty()) {

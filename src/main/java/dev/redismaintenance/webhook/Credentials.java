@@ -9,10 +9,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The content of the webhook's Secret. The operator pods serve the current credential. A next or a previous credential
- * exists only during a renewal, and is trusted too.
+ * The certificates and token keys in the webhook's Secret. The operator pods use the current credential. A next or a
+ * previous credential exists only while the operator renews them, and is trusted too.
  *
- * @param registeredAt when an operator pod first saw that the configuration matches the present stage of a renewal
+ * @param registeredAt when an operator pod first saw these credentials in the ValidatingWebhookConfiguration during a
+ *     renewal. The wait before the renewal's next stage starts at this time
  */
 record Credentials(
         Optional<Credential> current,
@@ -57,8 +58,8 @@ record Credentials(
     }
 
     /**
-     * Returns the credentials from oldest to newest, so that the bundle stays the same when the next credential becomes
-     * the current credential.
+     * Returns the credentials from oldest to newest. In this order, the text of {@code caBundle} stays the same when
+     * the operator switches to the new certificate.
      */
     private List<Credential> all() {
         return Stream.of(previous, current, next).flatMap(Optional::stream).toList();

@@ -57,8 +57,8 @@ final class Fabric8FailClosedConfiguration implements FailClosedConfiguration, A
             }
         }
         if (last.isEmpty()) {
-            // The fail-closed configuration is read before the main configuration. If another pod meanwhile copies a
-            // newer entry, this pod's write of the outdated entry fails with a conflict.
+            // The order of the reads matters. If another operator pod updates the fail-closed configuration in between,
+            // this pod holds an old resourceVersion, so it cannot overwrite that update with outdated entries.
             GenericKubernetesResource second = WebhookObjectCalls.require(
                     secondName, WebhookObjectCalls.configuration(client, settings.failClosedConfiguration()));
             Optional<JsonNode> first = WebhookObjectCalls.get(

@@ -5,9 +5,9 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import java.util.Optional;
 
 /**
- * Reads and writes the fail-closed ("second") ValidatingWebhookConfiguration. Its entries have
- * {@code failurePolicy: Fail}, so the pods that they select stay held when a call of the webhook fails. The main
- * ("first") configuration usually lets such requests pass.
+ * Reads and writes the operator's second ValidatingWebhookConfiguration, which "fails closed". Its entries have
+ * {@code failurePolicy: Fail}, so the API server refuses to stop the selected pods when the webhook does not answer.
+ * The main ("first") configuration usually lets such requests pass.
  *
  * <p>The fail-closed configuration is installed without entries, so that Helm or a GitOps tool does not revert the
  * entries that the operator writes.

@@ -42,8 +42,10 @@ final class FailClosedEntries {
     private FailClosedEntries() {}
 
     /**
-     * @param first the operator's entry in the main configuration. The result has no entries if that entry is missing,
-     *     or already fails closed
+     * Builds the webhook entries with {@code failurePolicy: Fail} for the pods of these workloads.
+     *
+     * @param first the operator's entry in the main ValidatingWebhookConfiguration, which is copied. The result is
+     *     empty if that entry is missing, or already has {@code failurePolicy: Fail}
      */
     static ArrayNode write(Optional<JsonNode> first, Set<Workload> workloads) {
         ArrayNode entries = JsonNodeFactory.instance.arrayNode();
@@ -110,8 +112,9 @@ final class FailClosedEntries {
         ArrayNode conditions = entry.withArrayProperty(CONDITIONS);
         String expression = selection;
         if (conditions.size() >= MAX_CONDITIONS) {
-            // The entry has no room for another condition, so the selection is joined to the last condition. The line
-            // break ends any comment at the end of the user's expression.
+            // Kubernetes limits the number of matchConditions, and the user's conditions have reached that limit. So
+            // the pod selection is joined to the last one. The line break ends any comment in the user's CEL
+            // expression.
             expression = "("
                     + conditions.remove(conditions.size() - 1).path(EXPRESSION).asText() + "\n) && " + selection;
         }

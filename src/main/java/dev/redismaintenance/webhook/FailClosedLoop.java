@@ -11,10 +11,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the {@link FailClosedConfiguration} up to date with the main webhook configuration and with the workloads that
- * have to fail closed. Every operator pod runs this loop without leader election, because a leader could be the very
- * pod that has stopped answering. The methods may run concurrently, because each write has the resourceVersion that was
- * read as its precondition.
+ * Keeps the {@link FailClosedConfiguration} up to date. It lists the workloads whose pods must not stop while the
+ * webhook does not answer. Every operator pod runs this loop without leader election, because a leader could be the
+ * very pod that has stopped answering. The methods are thread-safe, because a write fails if the resourceVersion has
+ * changed since the read.
  */
 record FailClosedLoop(FailClosedConfiguration configuration, FailClosedWorkloads workloads) {
     private static final Logger LOG = LoggerFactory.getLogger(FailClosedLoop.class);
@@ -25,7 +25,8 @@ record FailClosedLoop(FailClosedConfiguration configuration, FailClosedWorkloads
     private static final int MAX_WRITES = 8;
 
     /**
-     * Adds the workloads with a pod that somebody has asked to stop, or that is in maintenance. This method sends no
+     * Adds a workload to the configuration with {@code failurePolicy: Fail} as soon as one of its pods is in
+     * maintenance or is asked to stop. That pod then stays even if the webhook stops answering. This method sends no
      * request while there is no such workload.
      */
     void addUrgent() throws WebhookProblem {
@@ -53,8 +54,8 @@ record FailClosedLoop(FailClosedConfiguration configuration, FailClosedWorkloads
     }
 
     /**
-     * Returns false instead of reporting a problem. An installation that never fails closed needs neither the
-     * fail-closed configuration nor the permission to read it.
+     * Returns whether the operator can read the webhook configuration with {@code failurePolicy: Fail}. A failure is
+     * only logged, because an installation that has this feature turned off needs no such configuration.
      */
     private boolean isReadable() {
         try {

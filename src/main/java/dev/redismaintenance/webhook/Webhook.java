@@ -21,9 +21,9 @@ public final class Webhook implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Webhook.class);
     private static final String FAIL_CLOSED_SUBJECT = "The second configuration of the webhook";
     /**
-     * How often newly held pods are added to the fail-closed configuration. Until then, a failed call of the webhook
-     * lets such a pod stop. The interval is short, because the StatefulSet controller repeats a refused request at
-     * once, and kubectl after 5 s.
+     * How often the operator adds pods that are waiting for a handover to the webhook configuration with
+     * {@code failurePolicy: Fail}. Until then, a failed call of the webhook lets such a pod stop. The interval is
+     * short, because the StatefulSet controller repeats a refused request at once, and kubectl after 5 s.
      */
     private static final long URGENT_MILLIS = 200;
 
@@ -33,8 +33,8 @@ public final class Webhook implements AutoCloseable {
     private final Fabric8FailClosedConfiguration second;
     private final FailClosedLoop failClosed;
     /**
-     * {@link #update} and {@link #addUrgent} each have a thread. So adding a newly held workload does not wait for the
-     * slow lists with which {@link #update} confirms that another workload is no longer held.
+     * {@link #update} and {@link #addUrgent} each have a thread. {@link #update} can wait for slow list requests, while
+     * {@link #addUrgent} has to protect a pod before its eviction is retried.
      */
     private final ScheduledExecutorService threads =
             Executors.newScheduledThreadPool(2, DaemonThreads.named("webhook-objects"));
@@ -43,9 +43,11 @@ public final class Webhook implements AutoCloseable {
     private volatile Health health = Health.STARTING;
 
     /**
-     * @param ready whether the API server has been able to call this pod at any time. A later problem does not reset
-     *     it, because the pod can still answer with its present credentials. Also, such a problem affects all operator
-     *     pods, so all of them would be removed from the Service at once.
+     * The state of this pod's webhook, for the readiness probe.
+     *
+     * @param ready whether the API server has ever been able to call this pod. A later problem does not reset it,
+     *     because the pod can still answer with its present credentials. Also, such a problem affects all operator
+     *     pods, so the Service would lose all of them at once.
      */
     public record Health(boolean ready, Optional<String> problem) {
         public static final Health STARTING = new Health(false, Optional.of("The webhook is starting."));
@@ -70,7 +72,7 @@ public final class Webhook implements AutoCloseable {
         this.failClosed = new FailClosedLoop(second, workloads);
     }
 
-    /** Starts a webhook for which no workload fails closed. */
+    /** Starts a webhook that sets {@code failurePolicy: Fail} for no workload. */
     public static Webhook start(
             KubernetesClient client, WebhookSettings settings, DisruptionPolicy policy, Consumer<Outcome> answered) {
         return start(client, settings, policy, answered, FailClosedWorkloads.NONE);
@@ -91,8 +93,8 @@ public final class Webhook implements AutoCloseable {
     }
 
     /**
-     * Updates the credentials and the fail-closed configuration. A problem with the fail-closed configuration does not
-     * keep the pod unready, because a webhook that fails open is better than no webhook.
+     * Updates the webhook's credentials, and the configuration with {@code failurePolicy: Fail}. A problem with that
+     * configuration does not keep the pod unready, because the webhook still protects pods as long as it answers.
      */
     private void update() {
         Optional<String> ofCredentials = attempt("The credentials of the webhook", this::updateCredentials);
@@ -121,8 +123,9 @@ public final class Webhook implements AutoCloseable {
     }
 
     /**
-     * After a failure, this task pauses until {@link #update} has succeeded with the fail-closed configuration. That
-     * method runs less often and reports the problem, so a lasting problem causes few requests.
+     * Adds the pods that are waiting for a handover to the configuration with {@code failurePolicy: Fail}. After an
+     * error, this frequent task does nothing until the less frequent {@link #update} has succeeded. So a lasting
+     * problem causes few requests.
      */
     private void addUrgent() {
         if (failClosedWorks

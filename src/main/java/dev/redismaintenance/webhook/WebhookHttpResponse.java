@@ -12,8 +12,8 @@ record WebhookHttpResponse(Outcome outcome, int status, String json) {
 
     /**
      * Builds the AdmissionReview for a decision. A refusal has the code 429, because {@code kubectl drain} retries no
-     * other code. The API server turns {@code retryAfterSeconds} into the header {@code Retry-After}. With that header,
-     * client-go repeats the request by itself, and shows the user no message.
+     * other code. If the refusal has {@code retryAfterSeconds}, the client gets the header {@code Retry-After}.
+     * client-go then repeats the request by itself, and the user does not see the refusal's message.
      */
     static WebhookHttpResponse review(String uid, AdmissionResponse decided) {
         boolean allowed = decided.refusal().isEmpty();

@@ -222,7 +222,7 @@ final class WebhookServer implements CredentialLoop.Server, AutoCloseable {
                     false);
         } else if (bufferedBytes + chunk.length() > MAX_BUFFERED_BYTES) {
             String message = "The webhook receives too many large requests at a time. Try again.";
-            // The API server repeats the call within its timeout only with this header.
+            // With Retry-After, the API server repeats the call. Without it, the call fails at once.
             request.response().putHeader("Retry-After", "1");
             send(
                     request,
@@ -267,8 +267,8 @@ final class WebhookServer implements CredentialLoop.Server, AutoCloseable {
     }
 
     /**
-     * Closes all connections, and waits for the calls that are under way. The wait ends one second after half of the
-     * longest possible call, within which the policy answers every request that it may refuse.
+     * Closes all connections at shutdown, and waits for the calls that are under way. The webhook decides each request
+     * that it could refuse within half of the API server's timeout. So the wait ends one second after that time.
      */
     void finishCalls() {
         leave();

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
  * every object, and an older operator fails on a field that it does not know.
  */
 class CrdDefaultsTest {
-    /** The fields of the first release, 6dd4899. */
+    /** The fields that the CRD had in the first release (commit 6dd4899). */
     private static final Set<String> FIRST = Set.of(
             "podName",
             "nodeName",

@@ -21,13 +21,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests the packaged operator when its connection to the API server is lost. Only the packaged operator shows that
- * Quarkus and the SDK use our client and our readiness check. No Redis server runs.
+ * Tests the packaged operator when its connection to the API server is lost. Only the packaged jar shows that Quarkus
+ * and the Java Operator SDK really use our Kubernetes client and our readiness check. No Redis server runs.
  */
 class LostConnectionIT {
     private static final Path JAR = Path.of(System.getProperty("operator.jar", "target/quarkus-app/quarkus-run.jar"));
     /**
-     * This limit is shorter than the five minutes after which the Kubernetes client would replace a watch by itself.
+     * The Kubernetes client replaces a watch by itself after five minutes. The test waits less than that, so it passes
+     * only if the operator notices the lost connection.
      */
     private static final Duration PATIENCE = Duration.ofMinutes(2);
 

@@ -19,7 +19,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The values for closed budgets, autoscalers and the operator's own evictions. */
+/**
+ * Tests the chart's values that affect drains: the PodDisruptionBudgets that block evictions until the operator allows
+ * them, the annotations for autoscalers, and the evictions that the operator itself requests.
+ */
 class DrainValuesTest {
     private static final String LOCAL_VOLUMES = "cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes";
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What the values {@code hostNetwork} and {@code ports} render. */
+/** Tests the manifests that the Helm chart renders for the values {@code hostNetwork} and {@code ports}. */
 class HostNetworkTest {
     private static final String ALL_SERVERS = WebhookValuesTest.enabled("")
             + "restApi: { clusters: [{ name: api, namespace: cache, statefulSet: cache }], certificateSecret: theirs }\n";

@@ -23,7 +23,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** An upgrade from a release without ProtectedCluster adds its CRD, and uninstalling removes the CRD. kubectl imitates the operator. */
+/**
+ * Tests that an upgrade from an older release adds the CRD ProtectedCluster, and that uninstalling removes it. No
+ * operator runs, so the test writes the ProtectedClusters with kubectl and the operator's ServiceAccount.
+ */
 class ProtectedClusterInstallIT {
     private static final String RELEASED = "src/test/resources/released/e41ebef5-";
     private static final String OVERLAY = "k8s/overlays/cluster-webhook";
@@ -90,7 +93,10 @@ class ProtectedClusterInstallIT {
         assertOnlyLeft(List.of("customresourcedefinition.apiextensions.k8s.io/nodemaintenances.redis-maintenance.dev"));
     }
 
-    /** Argo CD tracks objects by a label. The value {@code createdObjects.labels} can put that label on a ProtectedCluster. */
+    /**
+     * Argo CD treats each object with the application's label as its own. The chart value {@code createdObjects.labels}
+     * can put that label on a ProtectedCluster, which the operator creates and Git does not contain.
+     */
     @Test
     void argo_cd_sees_no_drift_in_a_verdict_even_if_it_has_the_label_of_the_application() throws Exception {
         try (ArgoCd argoCd = new ArgoCd()) {
@@ -117,7 +123,7 @@ class ProtectedClusterInstallIT {
         assertEquals(List.of("list", "watch", "create", "patch", "delete"), verbs(AS_OPERATOR, RESOURCE));
         assertEquals(List.of("list"), verbs(AS_OPERATOR, "poddisruptionbudgets.policy"));
 
-        // No controller runs here that would aggregate the roles.
+        // The chart's roles are bound directly, because no controller runs here to merge them into view and edit.
         for (String role : List.of("view", "edit")) {
             shell("kubectl create rolebinding " + role + " --clusterrole redis-maintenance-" + role + " --user "
                     + role);

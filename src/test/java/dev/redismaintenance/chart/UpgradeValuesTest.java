@@ -59,7 +59,10 @@ class UpgradeValuesTest {
         }
     }
 
-    /** The test sets the value {@code resources}, because no other default has changed since those releases. */
+    /**
+     * An upgrade with the values.yaml of an old release must render the same objects as a new installation. The test
+     * sets {@code resources} explicitly, because that default has changed since those releases.
+     */
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
@@ -102,8 +105,8 @@ class UpgradeValuesTest {
 
         findRefusedNulls("", Chart.read("values.yaml"), schema, (Map<?, ?>) schema.get("definitions"), refused);
 
-        // No release has accepted null for watchNamespaces. Accepting null could grant access to all namespaces by
-        // mistake.
+        // watchNamespaces is the one exception: a null that was left by mistake could grant access to all namespaces.
+        // No release has accepted null there, so no upgrade breaks.
         assertEquals(List.of("watchNamespaces"), refused);
     }
 

@@ -24,7 +24,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Follows the webhook's objects from installation to removal. kubectl imitates the operator's writes, with the operator's account. */
+/**
+ * Tests the webhook's Secret and configurations from installation to removal. No operator runs, so the test writes the
+ * certificate and the token into them with kubectl and the operator's ServiceAccount.
+ */
 class WebhookInstallIT {
     private static final String OVERLAY = "k8s/overlays/cluster-webhook";
     private static final String AS_OPERATOR =
@@ -83,7 +86,10 @@ class WebhookInstallIT {
         }
     }
 
-    /** Flux compares and applies on the server's side. Argo CD applies on the client's side by default. */
+    /**
+     * GitOps tools must neither report nor revert the fields that the operator writes. The test covers server-side
+     * apply, which Flux uses, and client-side apply, which is the default of Argo CD.
+     */
     @ParameterizedTest
     @ValueSource(strings = {"--server-side", ""})
     void what_the_operator_writes_is_no_difference_and_survives_the_next_apply(String mode) throws Exception {
@@ -99,7 +105,10 @@ class WebhookInstallIT {
         assertNothingLeft();
     }
 
-    /** The patch imitates the admissions enforcer of AKS, which edits a webhook configuration unless an annotation forbids that. */
+    /**
+     * Azure Kubernetes Service extends the namespaceSelector of a webhook, unless an annotation forbids that. The test
+     * makes the same edit, after which a server-side apply needs {@code --force-conflicts} once.
+     */
     @Test
     void a_selector_that_aks_has_extended_conflicts_until_one_forced_apply() throws Exception {
         String apply = "kubectl apply --server-side -k " + OVERLAY;
@@ -158,7 +167,10 @@ class WebhookInstallIT {
         assertNothingLeft();
     }
 
-    /** The scheduler keeps two pods apart by their host ports, which the API server derives from the template. */
+    /**
+     * With hostNetwork, two operator pods on one worker would clash. The scheduler prevents that only if the pods have
+     * a hostPort, so the test checks that the API server fills it in.
+     */
     @Test
     void helm_moves_the_pods_to_the_network_of_their_workers_and_back() throws Exception {
         String deployment = "kubectl get deployment " + Chart.NAME + " -n " + HOME + " -o jsonpath=";
@@ -275,7 +287,8 @@ class WebhookInstallIT {
                 .untilAsserted(() -> {
                     shell(patch(add("/webhooks/0/clientConfig/caBundle", "\"Y2E=\"") + ", "
                             + add("/webhooks/0/clientConfig/service/path", "\"/token\"")));
-                    // Without --raw, kubectl would add the data to the annotation of the last apply.
+                    // --raw keeps kubectl from copying the Secret's data into the annotation
+                    // last-applied-configuration.
                     shell(AS_OPERATOR + "get secret " + WEBHOOK
                             + " -o json | sed '1s/{/{\"data\": {\"key\": \"a2V5\"},/' | " + AS_OPERATOR
                             + "replace -f - --raw /api/v1/namespaces/" + HOME + "/secrets/" + WEBHOOK);

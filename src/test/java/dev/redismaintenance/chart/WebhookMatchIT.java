@@ -204,7 +204,11 @@ class WebhookMatchIT {
         });
     }
 
-    /** Only the URL's query sets {@code request.dryRun}. An eviction with a dry run in its body reaches the webhook as a real request. */
+    /**
+     * Returns whether an eviction fails, which here means that it was sent to the webhook. The dry run in the body
+     * keeps the pod alive. The webhook's match conditions still see a real eviction, because only a dry run in the URL
+     * sets {@code request.dryRun}.
+     */
     private static boolean evictionFails(String user, String namespace, String pod) {
         return fails(
                 user,

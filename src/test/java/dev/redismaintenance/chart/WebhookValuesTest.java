@@ -29,7 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What the values below {@code automatic.webhook} render. */
+/** Tests the manifests that the Helm chart renders for the values below {@code automatic.webhook}. */
 class WebhookValuesTest {
     static final String HOME = "redis-maintenance";
     static final String WEBHOOK = Chart.NAME + "-webhook";

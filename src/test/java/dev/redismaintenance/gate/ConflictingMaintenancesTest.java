@@ -9,7 +9,9 @@ import org.junit.jupiter.api.Test;
 class ConflictingMaintenancesTest {
     private final Gate gate = new NoOtherOperation();
 
-    /** Returns a maintenance of the pod and its worker that has begun, and has not handed over yet. */
+    /**
+     * Returns another, earlier maintenance of this pod and its worker. It has begun, but no failover has happened yet.
+     */
     private static Peer begun(Asking asking, String pod) {
         return new Peer(
                 "other",

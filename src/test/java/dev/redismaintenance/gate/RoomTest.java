@@ -10,7 +10,7 @@ import dev.redismaintenance.memory.Topology;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Checks how much slot data a full server accepts when keys may be lost. */
+/** Tests how much data the operator moves to a server with full memory if the user allows the loss of keys. */
 class RoomTest {
     private static final long MIB = 1 << 20;
 

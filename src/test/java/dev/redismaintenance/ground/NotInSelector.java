@@ -9,7 +9,10 @@ import java.util.Optional;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
-/** The label selector of a list with {@code KEY notin (VALUES)}. fabric8's mock ignores such a requirement, and logs a warning. */
+/**
+ * Applies a label selector {@code KEY notin (VALUES)} to a list request, because fabric8's mock API server ignores such
+ * a requirement and logs a warning.
+ */
 record NotInSelector(ApiPath path, String selector) {
     private static final Pattern NOT_IN = Pattern.compile("(?<key>[^,\\s]+) notin \\((?<values>[^)]*)\\),?");
 

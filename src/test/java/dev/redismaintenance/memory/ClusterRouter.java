@@ -62,7 +62,7 @@ public final class ClusterRouter {
             return Stream.concat(Stream.of(order.source(), order.target()), order.witnesses().stream())
                     .map(Endpoint::host);
         }
-        // CLUSTER MEET has its address as text
+        // The operator passes the address for CLUSTER MEET as a plain string.
         return argument instanceof String text ? Stream.of(text) : Stream.empty();
     }
 }

@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Checks two invariants of the operator's commands: they disable no replica's promotion, and exceed no server's memory. The checks use the
- * servers' true state and share no code with the planners.
+ * Fails a simulation if the operator's commands keep a replica from being promoted, or make a server exceed its memory.
+ * The checks use the simulated servers' true state, and share no code with the operator.
  */
 final class OperatorRules {
     /**
@@ -39,8 +39,9 @@ final class OperatorRules {
     }
 
     /**
-     * Checks that the node has the memory for a copy of the primary. The memory for the primary's fork is checked only
-     * if the node is a spare. A node of the same shard needs its copy with or without a maintenance.
+     * Checks that the node has the memory for a full copy of the primary. If the node comes from another shard, the
+     * primary also needs the memory to fork for that copy. Within a shard, the fork is not checked, because it would
+     * happen without the operator too.
      */
     void copies(MemoryNode node, MemoryNode primary) {
         check(

@@ -160,8 +160,9 @@ public final class Scheduler {
     }
 
     /**
-     * An unhealthy pod is judged by the budget's counts, even if the budget's sync fails. Kubernetes then keeps the
-     * last counts, and sets only {@code disruptionsAllowed} to 0 ({@code failSafe}).
+     * Returns whether the PodDisruptionBudget allows the eviction. An unhealthy pod can go if enough other pods are
+     * healthy. That holds even for a budget with the condition SyncFailed, because Kubernetes then keeps its last
+     * counts, and sets only {@code disruptionsAllowed} to 0 ({@code failSafe}).
      */
     private boolean allows(String budget, boolean healthy) {
         DisruptionBudget.Counts counts = counts(budget);

@@ -143,7 +143,7 @@ public final class Values {
                 Optional.empty());
     }
 
-    /** Returns a healthy member in a ready pod. It is a replica if it has a primary. */
+    /** Returns a healthy Redis node in a ready pod. The node is a replica if {@code primary} is given. */
     public static Member member(
             int number, String pod, Optional<String> worker, Reach reach, Optional<NodeId> primary, SlotRanges slots) {
         PodFacts facts = new PodFacts(

@@ -18,12 +18,12 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Restores the function libraries that a node has lost when it was detached from a shard:
- * {@code CLUSTER REPLICATE NO ONE} and {@code CLUSTER RESET SOFT} delete them with the keys ({@code emptyData}).
+ * Restores the function libraries ({@code FUNCTION LOAD}) of a replica that the operator has turned into an empty
+ * primary. {@code CLUSTER REPLICATE NO ONE} and {@code CLUSTER RESET SOFT} delete them with the keys
+ * ({@code emptyData}).
  *
- * <p>The step that deletes the libraries stores nothing for the step that restores them. Each observation shows which
- * libraries an empty primary lacks, and other nodes still have these libraries. The operator may therefore be restarted
- * between the two steps.
+ * <p>The operator stores no copy of the libraries. It reads which libraries an empty primary lacks, and copies them
+ * from other nodes. So the operator can be restarted between the deletion and the restore.
  */
 public final class FunctionLibraryRestorer {
     private final Situation s;
@@ -35,20 +35,24 @@ public final class FunctionLibraryRestorer {
     }
 
     /**
-     * Returns the next step that restores libraries, or empty if no library is missing.
+     * Returns the next step that copies missing function libraries to a node, or empty if no library is missing.
      *
-     * @param slotsReturn whether the target is to take slots back
+     * @param slotsReturn whether the node in maintenance is about to get its slots back
      */
     public static Optional<Decision> next(Situation s, boolean slotsReturn) {
         FunctionLibraryRestorer functions = new FunctionLibraryRestorer(s);
         return functions.ofTarget(slotsReturn).or(functions::ofSpares);
     }
 
-    /** Returns why a replica must not be detached from its shard to take its slots back, and the fix. */
+    /**
+     * Returns an error message if the node would lose its function libraries for good. A replica must stop replicating
+     * to take its slots back, which deletes the libraries. The message names the ACL permissions that the operator
+     * needs to restore them.
+     */
     static Optional<String> wouldBeLost(Member node) {
         boolean lost =
                 node.profile().filter(p -> p.hasLibraries() && !mayRestore(p)).isPresent();
-        // the atomic migration of Redis brings the libraries back with the slots
+        // Redis's atomic slot migration copies the function libraries with the slots, so it loses none.
         return lost && node.report().filter(r -> r.way().bringsLibraries()).isEmpty()
                 ? Optional.of(node.name()
                         + " must stop replicating to take its slots back, which deletes its function libraries: grant +"
@@ -58,9 +62,9 @@ public final class FunctionLibraryRestorer {
     }
 
     /**
-     * Restores the libraries of the maintenance's own node. A former replica of that node that is now a primary has
-     * exactly the node's libraries. The node also gets the libraries that all primaries have, which is the only source
-     * if no replica was promoted.
+     * Returns the step that restores the function libraries of the node in maintenance. If a former replica of that
+     * node is now a primary, the node gets that primary's libraries. In any case, it gets the libraries that all
+     * primaries have in common.
      */
     private Optional<Decision> ofTarget(boolean slotsReturn) {
         boolean emptyAgain = placement.own().role() == Role.PRIMARY
@@ -98,8 +102,9 @@ public final class FunctionLibraryRestorer {
     }
 
     /**
-     * Restores the libraries of the borrowed spares. The operator checked its permissions when it borrowed each spare.
-     * If a permission was revoked since, the step fails and names that permission.
+     * Returns the step that gives a spare node its own function libraries back. A spare is a node that the operator has
+     * borrowed as a temporary replica. ACL permissions are not checked again here: if one was revoked since the spare
+     * was borrowed, the step fails and names it.
      */
     private Optional<Decision> ofSpares() {
         return s.loans().stream()

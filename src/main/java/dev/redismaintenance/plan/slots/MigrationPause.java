@@ -16,12 +16,14 @@ import java.util.Set;
 
 /**
  * Pauses a slot migration while the pod of a primary is terminating. The server of such a pod still looks healthy while
- * a preStop hook runs.
+ * a preStop hook runs, but keys that move to it can be lost with the pod.
  *
- * <p>Keys that arrive at that primary may be lost with its pod. A migration also disturbs the primary's failover: Redis
- * forgets open slots in a failover, and a migration target that raises the epoch can void the election
- * (clusterSendFailoverAuthIfNeeded). The migration continues if the terminating primary is a source without a good
- * replica, because each key that moves away from it is saved.
+ * <p>A migration also disturbs the failover of that primary. Redis forgets in a failover which slots are being
+ * migrated. And a migration target that raises its config epoch can void the election
+ * (clusterSendFailoverAuthIfNeeded).
+ *
+ * <p>The migration continues if the terminating primary only gives slots away and has no replica that could take over,
+ * because each key that leaves it is rescued.
  */
 public final class MigrationPause {
     private MigrationPause() {}
@@ -37,7 +39,10 @@ public final class MigrationPause {
                         "pausing the slot migration, because pod " + pod.name() + " is terminating"));
     }
 
-    /** Returns the wait before a migration that would be paused at once. */
+    /**
+     * Returns a decision to wait instead of starting this slot migration, if a terminating pod would make the operator
+     * pause the migration at once.
+     */
     static Optional<Decision> await(Situation s, List<Transfer> transfers, Reason reason) {
         return terminatingBlocker(s.view(), transfers)
                 .map(pod -> Decisions.wait(

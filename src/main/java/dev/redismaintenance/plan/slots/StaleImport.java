@@ -13,15 +13,16 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Cancels an import task of Redis's atomic slot migration whose {@linkplain NodeRow#isLostSourceOf source is lost}, if
- * no running migration of this operator process is watching that task.
+ * Cancels an atomic slot migration of Redis whose source has {@linkplain NodeRow#isLostSourceOf failed or been
+ * replaced}. The target would keep waiting for that source. If the source woke up, it would hand over outdated data,
+ * and newer writes would be lost. This class acts only while the operator runs no migration for the maintenance.
  */
 public final class StaleImport {
     private StaleImport() {}
 
     /**
-     * Returns the step that cancels such a task of this maintenance. The step skips the safety checks, because the
-     * failed source makes the cluster unhealthy at that very moment.
+     * Returns the step that cancels an import of this maintenance's slots from a failed source. The step does not wait
+     * for a healthy cluster, because the failed source makes the cluster unhealthy at that very moment.
      */
     public static Optional<Decision> cancel(Situation s, Reason reason) {
         if (s.slots().moving()) {
@@ -41,8 +42,8 @@ public final class StaleImport {
     }
 
     /**
-     * Returns only the tasks of which the reporting node is the target, because the replicas of a target list its tasks
-     * too.
+     * Returns the server's running slot imports whose source has failed or been replaced. A replica also lists the
+     * imports of its primary, so only those into the server itself are returned.
      */
     private static Stream<SlotJob> staleTasks(NodeReport report) {
         return report.jobs().stream()

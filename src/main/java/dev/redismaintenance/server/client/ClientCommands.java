@@ -64,8 +64,8 @@ final class ClientCommands {
     }
 
     /**
-     * Returns the commands that the server has ever rejected. The names are converted to lower case, because the
-     * commands of modules keep the case in which they were registered.
+     * Returns the commands that have {@code rejected_calls} in {@code INFO commandstats}. The names are in lower case,
+     * because the server lists a module's commands as the module spells them, such as {@code JSON.SET}.
      */
     private static Set<String> rejectedCommands(Line line) throws ServerException {
         return REJECTED.matcher(Answers.text(line, "INFO", line.ask("INFO", "commandstats")))

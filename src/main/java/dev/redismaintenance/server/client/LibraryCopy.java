@@ -32,8 +32,8 @@ final class LibraryCopy {
     }
 
     /**
-     * Compares the name again, because {@code LIBRARYNAME} ignores case, while names that differ only in case are
-     * different libraries.
+     * Returns the code of the function library with exactly this name. The filter {@code LIBRARYNAME} ignores case, so
+     * for "lib" the server also returns "LIB", which is a different library.
      */
     private static Optional<byte[]> code(Line source, String name) throws ServerException {
         for (Object library :

@@ -63,10 +63,11 @@ final class ReplicaAttachment {
     }
 
     /**
-     * Returns whether the node must become an empty primary before it is attached to the target. A replica with keys is
-     * not emptied if its present primary has no slots, because the target has then taken over that same shard.
+     * Returns whether a replica must first become an empty primary before it replicates {@code target}. That is needed
+     * when it changes to another shard. If it has keys and its present primary has no slots, {@code target} has taken
+     * over the same shard, so the replica keeps its keys.
      *
-     * @throws ServerException if the replica may have the last copy of its shard's keys
+     * @throws ServerException if the replica might have the last copy of its shard's keys
      */
     private static boolean needsDetaching(Exchange exchange, Endpoint node, List<NodeRow> rows, NodeId target)
             throws ServerException {

@@ -48,8 +48,8 @@ final class UserAndModuleReader {
 
     private static Set<String> called(Line line, Set<String> modules) throws ServerException {
         String statistics = Answers.text(line, "INFO", line.ask("INFO", "commandstats"));
-        // Names are compared in lower case, because the commands of modules keep the case in which they were
-        // registered.
+        // Command names are compared in lower case, because the server lists a module's commands as the module spells
+        // them, such as JSON.SET.
         InfoText calls = InfoText.parse(statistics.toLowerCase(Locale.ROOT));
         Set<String> called = new HashSet<>();
         for (String module : modules) {

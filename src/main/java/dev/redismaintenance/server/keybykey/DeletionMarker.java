@@ -8,9 +8,10 @@ import java.util.List;
 import redis.clients.jedis.util.JedisClusterCRC16;
 
 /**
- * A marker key on the target of a migration. It says that the other keys of its slot are stale {@link Leftovers} that
- * are being deleted. The key's name contains the ID of the source node. If another tool leaves the marker in place, the
- * marker therefore does not apply to a later migration from another source.
+ * A key that the operator writes into a slot on the target of a migration, while it deletes stale keys of an earlier
+ * migration there ({@link Leftovers}). If the operator is killed meanwhile, the marker tells its successor that the
+ * slot's keys are stale, and not the only copy. The name contains the source node's ID, so a forgotten marker does not
+ * apply to a later migration from another source.
  */
 record DeletionMarker(String name) {
     /**

@@ -39,8 +39,9 @@ public final class UnownedSlotKeys {
     }
 
     /**
-     * Creates a reader for this server. The servers that hide the keys are those with the command
-     * {@code CLUSTER MIGRATION}. A permission error also proves that the server has that command.
+     * Creates a reader, and finds out whether this server hides the keys of slots that it does not own. The versions
+     * that do so are those with the command {@code CLUSTER MIGRATION}. Any reply but "unknown command", even a
+     * permission error, proves that the server has the command.
      */
     public static UnownedSlotKeys at(Line line) throws ServerException {
         Reply reply = Reply.of(line.ask(WayAnswers.OF_REDIS.words().toArray(String[]::new)));
@@ -67,8 +68,9 @@ public final class UnownedSlotKeys {
     }
 
     /**
-     * Returns the slots whose keys the server hides. Slots that are already IMPORTING or MIGRATING are omitted, because
-     * reading a hidden slot ends by setting it to STABLE.
+     * Returns the slots that must be set to IMPORTING for a moment before the server shows their keys. Slots that are
+     * already IMPORTING or MIGRATING are omitted, because setting them to STABLE afterwards would break their
+     * migration.
      */
     private SlotRanges hiddenSlots(SlotRanges slots) throws ServerException {
         if (!hidden) {
@@ -83,7 +85,7 @@ public final class UnownedSlotKeys {
      * answers.
      */
     private List<Object> whileOpen(List<Integer> slots, IntFunction<byte[][]> command) throws ServerException {
-        // IMPORTING needs a source, and any other primary will do
+        // SETSLOT IMPORTING must name a source node. No key is moved, so any other primary will do.
         NodeRow other = Answers.nodes(line).stream()
                 .filter(row -> !row.myself() && row.role() == Role.PRIMARY && !row.handshake())
                 .findFirst()

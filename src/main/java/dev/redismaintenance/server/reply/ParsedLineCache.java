@@ -13,8 +13,8 @@ import java.util.function.Function;
 final class ParsedLineCache {
     private static final int BUCKETS = 1 << 12;
     /**
-     * A bucket has room for colliding node IDs, and for different lines about the same node. The line differs on the
-     * node itself, and on servers that have lost their link to the node.
+     * The number of cached lines in each hash bucket. One is not enough, because node IDs collide, and servers describe
+     * the same node differently: for example, the node itself adds the flag "myself".
      */
     private static final int BUCKET_SIZE = 4;
     /** The fields before the times: id, address, flags and primary. */

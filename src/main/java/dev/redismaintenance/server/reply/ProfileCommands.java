@@ -67,8 +67,9 @@ public final class ProfileCommands {
     }
 
     /**
-     * Asks for the code of the function libraries only if the cluster has a primary without slots. The code can be
-     * large, and is only compared before the operator borrows such a primary as a spare node.
+     * Returns {@code FUNCTION LIST}, with {@code WITHCODE} only if the cluster has a primary without slots. The code
+     * can be large. The operator needs it only to compare libraries before it uses such a primary as a temporary
+     * replica.
      */
     private static Command listOfLibraries(String nodes) {
         return EMPTY_PRIMARY.matcher(nodes).find() ? LibrariesText.WITH_CODE : LibrariesText.NAMES;
@@ -78,7 +79,10 @@ public final class ProfileCommands {
         return reply instanceof Reply.Text text ? text.text() : "";
     }
 
-    /** Returns the {@linkplain ReportQuestions#COMMANDS commands of a report}, followed by those of the first round. */
+    /**
+     * Returns the first batch of commands for a server. It reads the {@linkplain ReportQuestions#COMMANDS server's
+     * state} and {@code masterauth}, and tests each optional permission of this user with {@code ACL DRYRUN}.
+     */
     public static List<Command> first(String user) {
         Stream<Command> dryRuns = Stream.of(OptionalPermission.values())
                 .map(permission -> Stream.concat(Stream.of("ACL", "DRYRUN", user), permission.example().stream())
@@ -98,7 +102,9 @@ public final class ProfileCommands {
         return commands;
     }
 
-    /** Returns the profile. A part that the server has answered with an error is unknown. */
+    /**
+     * Returns the server's users, modules, function libraries and clients. A part is unknown if its command has failed.
+     */
     public ServerProfile profile() {
         InfoText info = InfoText.parse(infoText);
         Optional<Set<String>> users =

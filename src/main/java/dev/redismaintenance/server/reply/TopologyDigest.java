@@ -8,8 +8,8 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 
 /**
- * Computes a hash of a server's view of the cluster, its replication links, and the settings that a maintenance
- * changes. The hash stays the same as long as none of these changes.
+ * Computes a hash of a server's {@code CLUSTER NODES}, its replication links, and the settings that a maintenance
+ * changes. By comparing two hashes, the operator sees cheaply whether any of these has changed.
  */
 public final class TopologyDigest {
     public static final List<Command> COMMANDS = List.of(

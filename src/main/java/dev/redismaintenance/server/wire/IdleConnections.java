@@ -11,9 +11,9 @@ import java.util.function.Predicate;
 import redis.clients.jedis.Connection;
 
 /**
- * Keeps one idle connection to each Redis server, for reads that follow each other closely. With TLS, opening a
- * connection costs more than the commands that are sent on it. An idle maintenance reads so rarely that no connection
- * stays open.
+ * Keeps one idle connection to each Redis server for a short time, so that reads in quick succession can share it. With
+ * TLS, opening a connection costs more than the commands that are sent on it. While a maintenance only waits to be
+ * ended, the operator reads so rarely that no connection stays open.
  */
 final class IdleConnections {
     /**
@@ -30,8 +30,9 @@ final class IdleConnections {
     record Session(Transport transport, Connection connection, long opened) {}
 
     /**
-     * An idle connection. {@code pause} is a new object each time the connection is given back, so that the timer of an
-     * earlier idle period does not close the connection.
+     * An idle connection that a timer will close.
+     *
+     * @param pause a new object for each idle period, so that the timer of an earlier period does not match this entry
      */
     private record Idle(Session session, Object pause) {}
 
@@ -76,8 +77,9 @@ final class IdleConnections {
     }
 
     /**
-     * Keeps the connection for the next read, or closes it. The connection is closed if any new connection has failed
-     * while this connection was in use, because reusing it would hide that failure from the next read.
+     * Keeps the connection for the next read, or closes it. It is closed if any attempt to connect has failed while it
+     * was in use. For example, after a password change, the old connection would still work and hide that new logins
+     * fail.
      *
      * @param refusalsBefore the value of {@link #refusals} before the connection was taken or opened
      */

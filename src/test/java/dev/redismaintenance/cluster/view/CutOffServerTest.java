@@ -18,7 +18,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
-/** A server answers the operator, but reaches no other server. */
+/** Tests how the operator sees a cluster in which one server answers the operator, but reaches no other server. */
 class CutOffServerTest {
 
     private static NodeReport flagging(NodeReport r, boolean stateOk, String flag, Predicate<NodeRow> which) {

@@ -45,7 +45,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A real API server refuses each kind of write for each cause. No Redis server runs. */
+/**
+ * Tests how the operator reports writes that a real API server refuses, for each kind of write and each cause. No Redis
+ * server runs.
+ */
 class RefusedWritesIT {
     private static final String POD = "cache-0";
     private static final Cordon OPEN = new Cordon(false, Set.of());

@@ -331,8 +331,8 @@ class ReschedulingCheckTest {
     }
 
     /**
-     * After the eviction, worker-1 has one pod left. The spread constraint still counts worker-1, although that worker
-     * is cordoned.
+     * A topology spread constraint also includes cordoned workers. So the pod that stays on worker-1 after the eviction
+     * affects where the evicted pod can run.
      */
     @ParameterizedTest
     @CsvSource(

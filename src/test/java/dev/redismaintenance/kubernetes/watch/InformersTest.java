@@ -17,8 +17,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests the version number that the informers keep for each namespace, which tells the operator whether it can reuse an
- * earlier read. The test uses fabric8's mock of the API server.
+ * Tests the change counter that the informers keep for each namespace. While it stays the same, the operator reuses an
+ * earlier read of that namespace. The test uses fabric8's mock of the API server.
  */
 class InformersTest {
     private final EmbeddedApiServer api = EmbeddedApiServer.start();

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** An informer reaches a real API server through a connection that fails. */
+/** Tests how an informer recovers when its connection to a real API server fails. */
 class RetryingInformerIT {
     private static final Duration PING = Duration.ofSeconds(1);
     private static final RetryingInformer.Timing QUICK = new RetryingInformer.Timing(
@@ -142,7 +142,7 @@ class RetryingInformerIT {
         try (LogTape log = new LogTape()) {
             wire.down();
             await(informer, Phase.CONNECTING);
-            // Pauses that kept doubling would not allow this many attempts in time.
+            // The informer reconnects 30 times before the timeout only if its pauses do not keep doubling.
             awaitAttempts(30);
             assertTrue(pods.get(ground.namespace, "early").isPresent());
             LonePod.pending(ground.client, ground.namespace, "late");

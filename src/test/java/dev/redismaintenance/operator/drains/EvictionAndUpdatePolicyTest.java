@@ -19,7 +19,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests the webhook's answers for a released pod when the confirmation by the servers is slow or fails. */
+/**
+ * Before the webhook lets a pod in maintenance stop, it asks the Redis servers once more whether that is safe. This
+ * class tests the webhook's answers when that check is slow or fails.
+ */
 class EvictionAndUpdatePolicyTest {
 
     private static final String POD = "cache-3";

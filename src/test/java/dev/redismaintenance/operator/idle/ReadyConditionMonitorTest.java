@@ -31,14 +31,20 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests that an idle maintenance causes almost no requests, and that its condition Ready stays correct. */
+/**
+ * Tests that a maintenance that only waits to be ended causes almost no requests, and that its condition Ready stays
+ * correct.
+ */
 class ReadyConditionMonitorTest {
     private final World world = new World(Topology.of(3, 1, 0));
     private final AtomicInteger changes = new AtomicInteger();
     private final AtomicInteger lists = new AtomicInteger();
     private final MaintenanceLoop operator = world.operator(new CallCounter(0), watched());
 
-    /** Returns a Kubernetes API whose version of the namespace the test controls. */
+    /**
+     * Returns a Kubernetes API that counts the lists of pods. It reports a change in the namespace only when the test
+     * increments {@link #changes}.
+     */
     private Kubernetes watched() {
         return (Kubernetes) Proxy.newProxyInstance(
                 Kubernetes.class.getClassLoader(), new Class<?>[] {Kubernetes.class}, (proxy, method, args) -> {

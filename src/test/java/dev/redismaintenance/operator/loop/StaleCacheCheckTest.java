@@ -17,7 +17,10 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Tests that no failover and no release of a pod relies on the pod cache alone, which lags behind the API server. */
+/**
+ * Tests that the operator asks the API server before it fails over or lets a pod stop. Its cache of pods lags behind,
+ * and can still list a deleted pod.
+ */
 class StaleCacheCheckTest {
     private final World world = new World(Topology.of(3, 1, 0));
 

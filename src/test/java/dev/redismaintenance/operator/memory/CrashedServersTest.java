@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** A server with a full disk crashes when it is told to change its role. */
+/** Tests how the operator treats a server that crashes on a change of its role, because its disk is full. */
 class CrashedServersTest {
     private final World world = new World(Topology.of(3, 1, 1), Flavour.REDIS_8, Timing.PROMPT);
     private final MaintenanceLoop operator = world.operator();

@@ -94,7 +94,7 @@ class OperatorMemoryTest {
         }
         world.until(
                 operator, "the end of " + name, () -> world.kubernetes.names().isEmpty());
-        // the SDK reports each deletion
+        // In production, the Java Operator SDK tells the operator about each deleted NodeMaintenance.
         deleted.forEach(gone -> operator.gone(NAMESPACE, gone));
     }
 
@@ -181,7 +181,7 @@ class OperatorMemoryTest {
         operator.memory().expire();
     }
 
-    /** Returns the number of entries in each field that the loop can reach and that holds a map or a collection. */
+    /** Returns the size of each map or collection that is reachable from the operator's reconcile loop, by field. */
     private Map<String, Integer> retained() {
         Map<String, Integer> entries = new TreeMap<>();
         follow("loop", operator, Collections.newSetFromMap(new IdentityHashMap<>()), entries);

@@ -58,7 +58,7 @@ class RevertedChangesTest {
         MaintenanceLoop operator = world.operator();
         world.kubernetes.apply("patch", "cache-1", spec -> {});
         world.untilReady(operator, "patch", Reason.InMaintenance);
-        // An open slot of another program keeps the operator from moving slots meanwhile.
+        // The test marks slot 20 as IMPORTING, as another tool would. The operator moves no slots while that lasts.
         world.cluster.openSlot("cache-1", "[20-<-" + world.cluster.id("cache-0").value() + "]");
         for (int slot = 0; slot < 3; slot++) {
             world.cluster.personMovesSlots("cache-0", "cache-1", SlotRanges.of(slot, slot));
@@ -121,8 +121,8 @@ class RevertedChangesTest {
         NodeMaintenance owner = world.kubernetes.get("patch").orElseThrow();
         world.kubernetes.createMaintenance(Children.make(owner, "cache-3", false, List.of(owner)));
         revertSettingTwice(world, operator, "cache-3");
-        // The label may have been set before the second revert. The test removes the label, so that the operator has to
-        // set it again.
+        // The operator might have labelled the pod drainable before its Redis setting was reverted. The test removes
+        // the label, to prove that the operator still sets it afterwards.
         world.pods.label("cache-3", false);
         world.reconcile(operator, "patch-cache-3");
         assertTrue(world.pods.marks().get("cache-3").drainable());
@@ -141,8 +141,8 @@ class RevertedChangesTest {
     }
 
     /**
-     * Reverts the operator's setting on this pod twice. Only this pod's maintenance is reconciled, so that maintenance
-     * still waits for the worker's maintenance afterwards.
+     * Acts as another program that twice sets {@code cluster-allow-replica-migration} back to yes on this pod. Only the
+     * pod's NodeMaintenance is reconciled, so it is still waiting for the worker's NodeMaintenance afterwards.
      */
     private static void revertSettingTwice(World world, MaintenanceLoop operator, String pod)
             throws KubernetesException {

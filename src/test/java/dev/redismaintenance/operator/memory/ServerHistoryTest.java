@@ -18,7 +18,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What {@link KeyLossDetector} and {@link FullSyncCounter} conclude from successive observations. */
+/**
+ * Tests how the operator detects, by comparing successive reads of the servers, a primary that has restarted without
+ * its keys ({@link KeyLossDetector}) and a replica that repeats its full sync ({@link FullSyncCounter}).
+ */
 class ServerHistoryTest {
     private final Story story = Story.of(Topology.of(3, 1, 0), "cache-1");
     private final NodeId primary = story.cluster().id("cache-0");

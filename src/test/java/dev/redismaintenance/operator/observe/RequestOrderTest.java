@@ -45,7 +45,10 @@ class RequestOrderTest {
     private final Map<DrainTarget, Demand> demands = new HashMap<>();
     private final Map<String, Whereabouts> whereabouts = new HashMap<>();
 
-    /** Adds the automatic request of a worker, younger than all earlier ones, and returns the request for its one pod. */
+    /**
+     * Adds an automatic maintenance of a worker with one pod, as the newest of all. Returns the maintenance of that
+     * pod.
+     */
     private MaintenanceRequest drain(String worker, Signal signal, MaintenanceStage stage) {
         NodeMaintenanceSpec spec = new NodeMaintenanceSpec();
         spec.setNodeName(worker);

@@ -227,7 +227,7 @@ class PrestopIT {
     @ParameterizedTest
     @ValueSource(strings = {REDIS, VALKEY})
     void a_replica_that_still_loads_its_copy_is_waited_for(String image) throws IOException {
-        // A loading server answers after each 1024 bytes, and each key takes 10 ms.
+        // These options make a replica load slowly, at 10 ms for each key, and still answer commands meanwhile.
         create(
                 image,
                 spec -> spec.args(

@@ -20,8 +20,8 @@ import redis.clients.jedis.Jedis;
 import redis.clients.jedis.args.ClientPauseMode;
 
 /**
- * Tests the preStop hook during a maintenance of cache-0. When a test closes its scene, the scene checks the
- * acknowledged writes and the invariants.
+ * Tests the preStop hook during a maintenance of cache-0. Closing the {@link Scene} at the end of each test checks,
+ * among other things, that no acknowledged write was lost.
  */
 class PrestopWithOperatorIT {
     private static final String NAME = "patch";
@@ -148,7 +148,7 @@ class PrestopWithOperatorIT {
                 Jedis source = scene.cluster.jedis("cache-0")) {
             long keys = scene.cluster.keys();
             long own = source.dbSize();
-            // The pause blocks the first MIGRATE, so the deletion falls into the migration however fast the machine is.
+            // CLIENT PAUSE blocks the first MIGRATE, so the slots are still moving when the test deletes the pod.
             source.clientPause(60_000, ClientPauseMode.WRITE);
             scene.maintenances.on(NAME, "cache-0", spec -> spec.setDemoteNode(false));
             scene.awaitThat("a slot is open", () -> source.clusterNodes().contains("->-"));

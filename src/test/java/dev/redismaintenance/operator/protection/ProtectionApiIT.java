@@ -196,7 +196,10 @@ class ProtectionApiIT {
                         .isPresent());
     }
 
-    /** Does what the garbage collector and the StatefulSet controller do. */
+    /**
+     * Imitates a StatefulSet that is recreated without the operator's annotation while its pod keeps running. No
+     * garbage collector or StatefulSet controller runs here, so the test changes the pod's owner itself.
+     */
     private void recreateWithoutAnnotation() {
         pod().patch(PatchContext.of(PatchType.JSON_MERGE), "{\"metadata\":{\"ownerReferences\":null}}");
         admin.apps().statefulSets().inNamespace(namespace).withName("cache").delete();

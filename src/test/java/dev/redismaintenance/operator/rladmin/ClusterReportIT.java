@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.Jedis;
 
-/** A NodeMaintenance with {@code reportCluster} lets users who may only read see roles and slots. */
+/** Tests the NodeMaintenance with {@code reportCluster}, whose status shows roles and slots to read-only users. */
 class ClusterReportIT {
     private static final String REPORT = "cache-report";
 

@@ -114,7 +114,10 @@ class OriginalDocumentIT {
         scene.assertOpened();
     }
 
-    /** The document names this case: "If the snapshot cannot be restored, deactivation is cancelled". */
+    /**
+     * Tests the case of Redis Enterprise's manual "If the snapshot cannot be restored, deactivation is cancelled". The
+     * node stays in maintenance until the user resets it with {@code rladmin tune}.
+     */
     private void resetAfterFailedDeactivation() throws Exception {
         enter("node 5 maintenance_mode on", "cache-4");
         scene.maintenances

@@ -83,7 +83,10 @@ class PluginAndRestIT {
         scene.close();
     }
 
-    /** The REST API keeps a NodeMaintenance after its end, because the API reads the last action from that resource. */
+    /**
+     * Runs after each case. A NodeMaintenance can remain after its end, because the REST API reads the result of the
+     * last call from it.
+     */
     @AfterEach
     void the_cluster_is_as_before() {
         var all = scene.ground.client.resources(NodeMaintenance.class).inNamespace(scene.ground.namespace);

@@ -28,10 +28,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runbooks and scripts for the rladmin of Redis Enterprise work with only a user's own permissions. */
+/**
+ * Tests that scripts for Redis Enterprise's {@code rladmin} work with our kubectl plugin, using only the Kubernetes
+ * permissions of the user who runs them.
+ */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class RladminIT {
-    /** These patterns follow github.com/redis/lettuce (RedisEnterpriseConfig) and StackExchange.Redis (ClusterNodes). */
+    /**
+     * Real programs parse the output of rladmin with such patterns, so the plugin's output has to match them. Sources:
+     * github.com/redis/lettuce (RedisEnterpriseConfig) and StackExchange.Redis (ClusterNodes).
+     */
     private static final Pattern SHARD =
             Pattern.compile("db:(\\d+)\\s+\\S+\\s+(\\S+)\\s+(node:\\d+)\\s+(master|slave)\\s+.*");
 
@@ -280,8 +286,8 @@ class RladminIT {
     void what_is_refused_has_changed_nothing_and_does_not_begin_later() throws Exception {
         ok("node 1 maintenance_mode on");
         List<String> steps = scene.steps();
-        // Node 2 shares its worker with the new primary of the shard of node 1, and that primary is now the only copy
-        // of the shard.
+        // Node 1 has failed over to a replica on the worker of node 2. Taking that worker down too would stop the last
+        // copy of node 1's shard, so the operator refuses.
         Rladmin.Result refused = refused(1, "node 2 maintenance_mode on");
         assertTrue(refused.err().contains("Nothing was changed"), refused::err);
         assertEquals(steps, scene.steps());

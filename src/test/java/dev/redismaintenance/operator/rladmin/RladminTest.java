@@ -196,7 +196,7 @@ class RladminTest {
         assertEquals("", read("created"));
     }
 
-    /** None of these values may become part of a command, of YAML or of a file name. */
+    /** The plugin must reject these arguments, because they could inject text into a command, YAML or a file name. */
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -231,7 +231,10 @@ class RladminTest {
         assertEquals("On", created().get("mode"));
     }
 
-    /** kubectl quotes free text, so that it stays on one line. */
+    /**
+     * A status message must not send escape sequences to the terminal, or forge a line. The fake kubectl escapes the
+     * message as the real kubectl does.
+     */
     @Test
     void what_the_server_tells_is_shown_without_the_power_to_command_a_terminal() throws Exception {
         write(

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.Protocol;
 
-/** A dry run says what the connected applications will notice. */
+/** Tests that the dry run of a maintenance predicts how the connected Redis clients will be affected. */
 class ClientEffectsIT {
     private final Scene scene = new Scene("valkey:9.1");
 

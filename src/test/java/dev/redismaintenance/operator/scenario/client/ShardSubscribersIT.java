@@ -21,7 +21,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.Protocol;
 
-/** Sharded subscribers get messages again after each move, and no other connection is closed. */
+/**
+ * Tests that {@code SSUBSCRIBE} clients get messages again after their slot has moved to another server, and that the
+ * operator closes no other connection.
+ */
 class ShardSubscribersIT {
     private static final String NAME = "patch";
 

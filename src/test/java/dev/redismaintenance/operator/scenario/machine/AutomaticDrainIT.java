@@ -45,8 +45,8 @@ class AutomaticDrainIT {
     private static final String PRIMARY = "cache-1";
     private static final String REPLICA = "cache-5";
     /**
-     * {@code cordonSeconds} and {@code leaseDuration} are shorter than their defaults, because the test has to wait for
-     * both.
+     * The test has to wait until the operator reacts to a cordon ({@code cordonSeconds}), and until the second operator
+     * pod becomes the leader ({@code leaseDuration}). Both times are therefore shorter than their defaults.
      */
     private static final String VALUES = """
             automatic: { enabled: true, cordonSeconds: 1 }
@@ -89,8 +89,8 @@ class AutomaticDrainIT {
                                 == null);
                 traffic.awaitWrites(200);
 
-                // The Redis pod is recreated only after the operator pod is killed, so the killed operator cannot have
-                // finished the restore.
+                // The test kills the leading operator pod before it recreates the Redis pod. So the other operator pod
+                // has to restore the roles.
                 release.killLeaseHolderAfter(() -> cordon(ground, false));
                 assertEquals(1, release.runningPods());
                 cluster.recreatePod(PRIMARY);

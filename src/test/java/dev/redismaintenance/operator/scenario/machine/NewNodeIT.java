@@ -24,8 +24,9 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests a pod that must move to another worker first, while its PodDisruptionBudget refuses and no worker is free. The
- * test uses real servers and a real API server.
+ * Tests a cluster whose pods all run on one worker, so the operator has to move a pod to another worker before it can
+ * fail over. At first, a PodDisruptionBudget refuses the eviction and all workers are cordoned. The test uses real
+ * servers and a real API server.
  */
 class NewNodeIT {
     private static final String NODE = "worker-1";

@@ -102,8 +102,9 @@ class NoClusterNodeIT {
                 set.ask("cache-0", Disruption.Kind.EVICTION, answer -> !answer.isEmpty());
                 set.ask("cache-0", Disruption.Kind.EVICTION, String::isEmpty);
 
-                // At each restart, the container runs for a moment. The operator cannot rule out that the server is
-                // loading data in that moment, so the test waits for a forecast between two restarts.
+                // The operator predicts whether a drain would have to wait for a pod. It predicts a wait whenever the
+                // crashing container runs for a moment, because the server might be loading data. So the test waits for
+                // a prediction from between two restarts.
                 Awaitility.await("a forecast between the restarts")
                         .atMost(Duration.ofSeconds(30))
                         .until(() -> set.forecasts().stream().noneMatch(DrainForecast::isHeld));

@@ -260,7 +260,10 @@ class PodEvictionIT {
                 kubernetes.standstill(ground.namespace, "stuck"));
     }
 
-    /** If {@code nodeName} is not allowed, the operator also lacks the permission to cordon a worker. */
+    /**
+     * By default, the chart allows no maintenance of a whole worker ({@code spec.nodeName}). It then grants no
+     * permission to cordon a worker either.
+     */
     @Test
     void without_nodeName_allowed_it_may_do_none_of_this_and_names_the_right_that_is_missing() throws Exception {
         Pod pod = pod("safe");

@@ -38,8 +38,8 @@ class ReplicaBehindSaveIT {
             cluster.loadData(500_000);
             primary.configSet("rdb-key-save-delay", "1000000");
             primary.sendCommand(() -> "DEBUG".getBytes(StandardCharsets.UTF_8), "CHANGE-REPL-ID");
-            // The kill comes first, and the save follows at once. On Redis 7.0, the child process of a running save
-            // would keep the killed connection open (measured).
+            // The replica is disconnected before BGSAVE starts. On Redis 7.0, the child process of a running save would
+            // keep the replica's connection open (measured).
             try (Pipeline commands = primary.pipelined()) {
                 commands.sendCommand(Protocol.Command.CLIENT, "KILL", "TYPE", "replica");
                 commands.sendCommand(Protocol.Command.BGSAVE, new String[0]);

@@ -43,7 +43,10 @@ class RollingIT {
                 spec -> {});
     }
 
-    /** As in a managed node pool, evicted pods wait until a worker is schedulable again. */
+    /**
+     * All workers are cordoned, as in the upgrade of a managed node pool. So evicted pods stay pending until a worker
+     * is uncordoned.
+     */
     @Test
     void all_machines_may_be_cordoned_before_the_first_is_serviced() {
         roll(

@@ -34,7 +34,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The maintenance of a drained worker ends, on real servers. Each worker has a primary and a replica of another shard. */
+/**
+ * Tests how the operator assigns the roles when a worker's maintenance ends, with real servers. Each worker begins with
+ * a primary and a replica of another shard.
+ */
 class SafeReturnIT {
     private static final Duration BOUND = Duration.ofSeconds(90);
 
@@ -80,7 +83,7 @@ class SafeReturnIT {
                 spec.setEvictPods(EvictPods.Never);
             });
             maintenances.awaitReady("patch", Reason.InMaintenance);
-            // worker-2 has the other copy of the shard of cache-0, and the primary of another shard.
+            // cache-0 returns on the worker that has the other copy of its shard, and another shard's primary.
             move("cache-0", "worker-2");
             maintenances.delete("patch");
             maintenances.awaitGone("patch");

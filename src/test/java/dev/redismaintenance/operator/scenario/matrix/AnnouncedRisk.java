@@ -9,9 +9,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Lists the risks that the operator announces in the condition {@code ReducedRedundancy}, each with a pattern for its
- * sentence. An announced risk allows a cell to be worse than its control, but only for the victim and the harm that the
- * sentence names.
+ * The risks of which the operator warns in the condition {@code ReducedRedundancy}, each with a pattern for its
+ * sentence. Normally, a server failure must do no more harm during a maintenance than without the operator. The tests
+ * accept more harm only if such a warning has named that server and that harm.
  */
 enum AnnouncedRisk {
     FEWER_VOTERS("Only \\d+ of \\d+ primaries vote: if one of them fails, no replica is promoted"),
@@ -28,7 +28,14 @@ enum AnnouncedRisk {
     NO_REPLICA("While the worker is down, VICTIM has no replica"),
     NO_ROOM_TO_RETURN("The return of the slots may be refused: [^;]*VICTIM has room for");
 
-    /** Describes the state of the victim and of the source at the moment of the failure. */
+    /**
+     * Describes the state of the cluster at the moment when the test makes a server fail.
+     *
+     * @param victim the pod whose server fails
+     * @param ownsSlots whether that server owns slots
+     * @param sourceIsEmpty whether the node in maintenance owns no slots, or its pod is deleted
+     * @param podAway whether the pod in maintenance is deleted
+     */
     record Exposure(String victim, boolean ownsSlots, boolean sourceIsEmpty, boolean podAway) {}
 
     private final String sentence;
@@ -37,7 +44,7 @@ enum AnnouncedRisk {
         this.sentence = sentence;
     }
 
-    /** Returns the costs that are in all of the messages, and that apply to this victim now. */
+    /** Returns the risks that every message warns of, and that apply to the failing server in its present state. */
     static Set<AnnouncedRisk> namedIn(List<String> messages, Exposure exposure) {
         return Arrays.stream(values())
                 .filter(cost -> cost.appliesTo(exposure))
@@ -87,8 +94,8 @@ enum AnnouncedRisk {
                         && cell.victim() == Cell.Victim.SOURCE
                         && cell.operator() == Cell.Operator.STOPPED;
             case NO_ROOM_TO_RETURN -> false;
-            // The moved slots may lose keys or writes only if the victim's own slots also lose keys or writes in the
-            // control.
+            // The failed server also held the slots of the node in maintenance. A loss there is accepted only if the
+            // same failure also loses keys or writes in the run without the operator (the control).
             case SLOTS_ON_OTHERS ->
                 switch (harm) {
                     case KEYS, HIDDEN_KEYS -> !control.lostKeys().isEmpty();

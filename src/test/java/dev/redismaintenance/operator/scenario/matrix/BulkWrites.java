@@ -9,8 +9,8 @@ import java.util.concurrent.locks.LockSupport;
 import redis.clients.jedis.Protocol;
 
 /**
- * Creates heavy write load by overwriting one large value in each slot of the {@link WriteJournal}, again and again. The
- * amount of data does not grow.
+ * Creates heavy write load by overwriting large values again and again, one in each slot whose writes the test checks
+ * ({@link WriteJournal}). The amount of data does not grow.
  */
 final class BulkWrites implements AutoCloseable {
     private static final String VALUE = "x".repeat(10_000);

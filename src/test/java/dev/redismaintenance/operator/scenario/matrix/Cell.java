@@ -25,11 +25,11 @@ record Cell(Moment moment, Way way, Victim victim, Failure failure, Operator ope
         RETURN,
         /** One of a worker's two primaries has handed over, and the other primary has not. */
         BETWEEN_FAILOVERS,
-        /** Two workers are released. */
+        /** Two workers are in maintenance, and the operator has confirmed that both can stop. */
         TWO_READY,
-        /** The pods of two released workers are deleted. */
+        /** Two workers are in maintenance, and their pods are deleted. */
         TWO_AWAY,
-        /** The cell has no single moment, because it tests a lasting load instead of a failure. */
+        /** The test case applies a load during the whole maintenance, instead of a failure at one moment. */
         THROUGHOUT;
 
         boolean movesSlots() {
@@ -91,10 +91,12 @@ record Cell(Moment moment, Way way, Victim victim, Failure failure, Operator ope
         RDB
     }
 
-    /** Describes the cluster of a cell. The cell's {@link Control} uses an equal cluster. */
+    /**
+     * Describes the Redis cluster of a test case. The run without the operator ({@link Control}) uses an equal cluster.
+     */
     record Setup(Persistence persistence, int replicas, int primaries, int spares, String image) {
 
-        /** Returns the {@link GatePhase} for the method by which this server version moves slots. */
+        /** Returns the moment at which slots move. It depends on whether this server version moves them atomically. */
         Moment slotMethod() {
             return switch (image) {
                 case "valkey:9.1" -> Moment.ATOMIC_VALKEY;
@@ -104,7 +106,7 @@ record Cell(Moment moment, Way way, Victim victim, Failure failure, Operator ope
         }
     }
 
-    /** Reads a line of {@link Cells}. */
+    /** Parses a test case from one line of the tables in {@link Cells}. */
     static Cell parse(String line) {
         String[] words = line.strip().split(" +");
         Way way = value(Way.class, words[1]);

@@ -23,18 +23,21 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import redis.clients.jedis.Jedis;
 
-/** Runs a cell: a dry run, the maintenance up to the moment, the failure, and the rest of the maintenance. */
+/**
+ * Runs one test case of the failure matrix. It makes a dry run, starts the maintenance, lets a server fail at the
+ * chosen moment, and finishes the maintenance.
+ */
 final class CellRun implements AutoCloseable {
     private static final String NAME = "patch";
 
     /**
-     * The result of a cell.
+     * The result of one test case of the failure matrix.
      *
-     * @param announced the costs of this failure that both the dry run and the last status before the failure have
-     *     named
+     * @param announced the risks of which the operator has warned, both in the dry run and in its last status before
+     *     the failure
      * @param unfinished the condition {@code Ready} of a maintenance that did not finish by itself
-     * @param returnRefused whether the source lacked the memory to take its slots back, so that the test raised its
-     *     {@code maxmemory} as the status advised
+     * @param returnRefused whether the node in maintenance lacked the memory to take its slots back, so that the test
+     *     raised its {@code maxmemory} as the status advised
      */
     record Result(
             Outcome outcome,
@@ -99,7 +102,7 @@ final class CellRun implements AutoCloseable {
                 trial, write -> false, during, trial.serves(trial.presentPods(), ClusterUnderTraffic.RECOVERY));
         trial.noteMemory();
         Control control = new Control(cell.setup(), cell.failure(), List.of(), Optional.empty());
-        // All other costs apply only if a server fails, and no server fails in this cell.
+        // No server fails in a load test, so the operator's warnings about failures excuse no harm here.
         return new Result(
                 outcome,
                 control,
@@ -113,8 +116,8 @@ final class CellRun implements AutoCloseable {
     private Result withFailure(String dryRun) {
         String target = reachMoment();
         String victim = victim(target);
-        // The victim's role decides which server fails in the control. A source that has given its slots away counts as
-        // a primary, because it still owns the slots in the control. An unused spare owns no slots in either run.
+        // The run without the operator (the control) fails the server with the same shard and role. No slots move in
+        // that run. So the node in maintenance is a primary there, even if it has given its slots away here.
         boolean primary = victim.equals(SOURCE) ? !trial.isReplica(victim) : ownsSlots(victim);
         Control.Position position = new Control.Position(trial.shardOf(victim), primary);
         Outage outage = new Outage(trial, cell.failure(), victim);
@@ -158,8 +161,9 @@ final class CellRun implements AutoCloseable {
     }
 
     /**
-     * Returns whether the operator fails to complete the migration of the open slots while the victim is down. Open
-     * slots excuse an outage only until a running operator has completed their migration.
+     * Returns whether writes keep failing because the operator does not complete an interrupted slot migration while
+     * the failed server is down. The operator warns of an outage only until it has completed the migration, so the test
+     * does not accept a longer one.
      */
     private boolean failsToCompleteMove(String victim) {
         return cell.duringMigration()
@@ -188,8 +192,8 @@ final class CellRun implements AutoCloseable {
     }
 
     /**
-     * Runs the maintenance up to the cell's moment. Returns the target, which is the node that takes or has taken the
-     * place of the source.
+     * Runs the maintenance up to the moment at which a server is to fail. Returns the pod that takes over, or has taken
+     * over, from the node in maintenance.
      */
     private String reachMoment() {
         return switch (cell.moment()) {
@@ -276,8 +280,8 @@ final class CellRun implements AutoCloseable {
     }
 
     /**
-     * Returns a pod of the target's shard that is neither the source nor the target. A primary is preferred, because
-     * its failure matters more.
+     * Returns another pod in the shard of {@code target}, which takes over from the node in maintenance. The result is
+     * neither of these two. A primary is preferred, because its failure matters more.
      */
     private String otherCopy(String target) {
         List<String> copies = trial.podsOf(trial.shardOf(target)).stream()
@@ -287,8 +291,8 @@ final class CellRun implements AutoCloseable {
     }
 
     /**
-     * Returns a check that the maintenance is still at the cell's moment. The check runs just after the failure, so it
-     * must not depend on an answer from the victim.
+     * Returns a check that the failure has hit the intended moment, for example that the slots are still moving. The
+     * check runs just after the failure, so it must not ask the failed server.
      */
     private BooleanSupplier stillAtMoment(String target, String victim) {
         if (holdsHandover()) {

@@ -4,12 +4,13 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Lists the cells of the failure matrix. The columns are moment, way, victim, failure, operator, persistence, replicas
- * of each primary, primaries, server, and {@code maxConcurrentMoves}.
+ * Lists the test cases (cells) in which a server fails during a maintenance. The columns are: the moment of the
+ * failure, what replaces the node in maintenance, which server fails, how it fails, whether the operator runs,
+ * persistence, replicas of each primary, primaries, server version, and {@code maxConcurrentMoves}.
  */
 final class Cells {
 
-    /** These cells cover every possible pair of values from two of the first seven columns. */
+    /** Pairwise test cases: every possible pair of values from two of the first seven columns occurs in some line. */
     static final List<Cell> PAIRWISE = parse("""
             handover      replica source        back-empty        stopped none 2 3 redis:8.0  1
             handover      replica target        frozen            stopped aof  1 3 valkey:9.1 1
@@ -46,8 +47,8 @@ final class Cells {
             """);
 
     /**
-     * These cells cover a combination of three or more values, or a rarer failure. In most of them, the victim has the
-     * only current copy of some keys.
+     * Test cases for a specific combination of three or more values, or for a rarer failure. In most of them, the
+     * server that fails has the only current copy of some keys.
      */
     static final List<Cell> CHOSEN = parse("""
             handover      replica source        frozen            running none 1 3 valkey:9.1 1
@@ -79,7 +80,7 @@ final class Cells {
             return        slots   target        frozen            running aof  1 4 redis:8.8  1
             """);
 
-    /** These cells maintain two primaries, which run on one worker or on two workers. */
+    /** Test cases in which two primaries are in maintenance at once. They run on one worker or on two workers. */
     static final List<Cell> OF_WORKERS = parse("""
             between-failovers replica source        frozen         running none 1 3 valkey:9.1 1
             between-failovers replica target        back-empty     stopped none 1 3 redis:7.0  1

@@ -16,7 +16,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class CellsTest {
-    /** The values of the first seven columns. Every possible pair of values from two columns must occur in a cell. */
+    /**
+     * The possible values in the first seven columns of the tables in {@link Cells}. Every possible pair of values from
+     * two columns must occur in some test case.
+     */
     private static final List<String> DIMENSIONS = List.of(
             "handover spare-copies key-by-key atomic-valkey atomic-redis ready pod-away return",
             "replica spare slots",
@@ -42,7 +45,8 @@ class CellsTest {
 
         assertEquals(
                 new TreeSet<>(List.of(
-                        // Each of these moments occurs only with certain ways of replacing the node.
+                        // Each pair is a moment and what replaces the node in maintenance. For example, no handover
+                        // happens if the slots are migrated instead.
                         "handover slots",
                         "spare-copies replica",
                         "spare-copies slots",
@@ -52,12 +56,12 @@ class CellsTest {
                         "atomic-valkey spare",
                         "atomic-redis replica",
                         "atomic-redis spare",
-                        // The source cannot fail while its pod is deleted.
+                        // The node in maintenance (the source) cannot fail while its pod is deleted.
                         "pod-away source",
-                        // These values need a shard with a replica.
+                        // With 0 replicas, no replica can take over, and the shard has no other copy that could fail.
                         "replica 0",
                         "other-copy 0",
-                        // A server that saves nothing returns empty.
+                        // Without persistence ("none"), a server cannot come back with its data.
                         "back-with-data none")),
                 impossible);
     }

@@ -39,11 +39,11 @@ import redis.clients.jedis.Protocol;
 import redis.clients.jedis.exceptions.JedisException;
 
 /**
- * Runs a real cluster with data and writing clients in its own namespace, and checks what the clients can read and
- * write. A cell and its control each have their own trial.
+ * Runs a real Redis cluster with data and writing clients in its own namespace, and checks what the clients can read
+ * and write. A failure is tested on two such clusters: one in maintenance, and one without the operator.
  */
 final class ClusterUnderTraffic implements AutoCloseable {
-    /** The pod that is maintained, or deleted in a control. */
+    /** The pod that goes into maintenance. A comparison run without the operator just deletes it, if needed. */
     static final String SOURCE = "cache-1";
 
     static final int SOURCE_SHARD = 1;
@@ -56,7 +56,7 @@ final class ClusterUnderTraffic implements AutoCloseable {
     static final Duration FAILOVER = NODE_TIMEOUT.multipliedBy(9);
 
     static final Duration RECOVERY = Duration.ofSeconds(40);
-    /** The time limit for waits on which no verdict depends. It can therefore be long enough for a busy machine. */
+    /** The time limit for waits that only keep a test from hanging. It is long enough for a busy machine. */
     static final Duration PATIENCE = Duration.ofMinutes(4);
 
     private static final int KEYS = 4096;
@@ -97,8 +97,8 @@ final class ClusterUnderTraffic implements AutoCloseable {
                 ? Optional.of(new BulkWrites(cluster, Duration.ofMillis(failure == Failure.HEAVY_WRITES ? 0 : 5)))
                 : Optional.empty();
         await("every list is written", journal::hasWrittenEveryList);
-        // The first writes must be older than the replication lag, however early the failure comes. Otherwise, the loss
-        // of a whole list would look like the loss of only the last writes.
+        // The test tells the loss of the latest writes, which asynchronous replication allows, from the loss of older
+        // data. So some writes must be older than the replication lag before any server fails.
         Outage.awaitTime(Instant.now().plus(Outage.REPLICATION_LAG));
         if (failure == Failure.NEAR_MEMORY_LIMIT) {
             limitMemory();
@@ -107,7 +107,7 @@ final class ClusterUnderTraffic implements AutoCloseable {
     }
 
     /**
-     * Returns the pod's node ID, which never changes in a trial. The ID is cached, because Redis answers no
+     * Returns the pod's node ID, which never changes during a test. The ID is cached, because Redis answers no
      * {@code CLUSTER} command while it loads data.
      */
     String nodeId(String pod) {
@@ -153,7 +153,7 @@ final class ClusterUnderTraffic implements AutoCloseable {
             // the disk.
             case AOF -> new String[] {"--save", "", "--appendonly", "yes", "--appendfsync", "no"};
             case RDB -> new String[] {"--save", "3600 1000000"};
-            // Without swapdb, a replica saves the full copy that it receives to disk.
+            // Without swapdb, a replica would save a full sync to disk, and so have data after a restart.
             case NONE -> new String[] {"--save", "", "--repl-diskless-load", "swapdb"};
         };
     }
@@ -207,7 +207,7 @@ final class ClusterUnderTraffic implements AutoCloseable {
         }
     }
 
-    /** Returns the range of slots with which the source began. */
+    /** Returns the range of slots that the node in maintenance owned at the start of the test. */
     String slotsOfSource() {
         return SlotKeys.SLOTS / setup.primaries() + "-" + (2 * SlotKeys.SLOTS / setup.primaries() - 1);
     }
@@ -271,7 +271,10 @@ final class ClusterUnderTraffic implements AutoCloseable {
                 .toList();
     }
 
-    /** Returns the shard in which the pod began. A spare counts for the shard of the source. */
+    /**
+     * Returns the shard in which the pod began. For a spare node, which begins in no shard, returns the shard of the
+     * node in maintenance.
+     */
     int shardOf(String pod) {
         int ordinal = Integer.parseInt(pod.substring("cache-".length()));
         return ordinal < setup.primaries() * (1 + setup.replicas()) ? ordinal % setup.primaries() : SOURCE_SHARD;
