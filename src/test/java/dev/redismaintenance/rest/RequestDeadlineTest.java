@@ -14,7 +14,9 @@ class RequestDeadlineTest {
     private long lastTimer;
 
     /**
-     * A thread of Vert.x's worker pool can send the answer before the event loop has reported the end of the request.
+     * After a request, only a caller that has not logged in gets a timer that closes its connection. This must hold in
+     * both orders of events, because a Vert.x worker thread can send the answer before the event loop reports the end
+     * of the request.
      */
     @ParameterizedTest
     @CsvSource({"true, false, 0", "true, true, 0", "false, false, 1", "false, true, 1"})

@@ -49,7 +49,9 @@ class RestServerIT {
         this.curl = new Curl(rest.server.port(), FakeApiServer.ADMIN);
     }
 
-    /** The bodies are those in the documentation of Redis Enterprise. */
+    /**
+     * The request bodies are copied from the documentation of Redis Enterprise, whose REST API the operator imitates.
+     */
     @Test
     void the_documented_calls_work_unchanged() {
         assertEquals(
@@ -218,8 +220,8 @@ class RestServerIT {
     }
 
     /**
-     * The server's idle timeout would also close these connections, but only after the read timeout of
-     * {@link RawConnection} has failed the test.
+     * Callers without a valid token must not be able to keep connections open. The server's general idle timeout cannot
+     * make this test pass, because {@link RawConnection} gives up reading before that timeout.
      */
     @Test
     void a_connection_without_a_valid_token_is_closed_whenever_its_next_request_is_late() throws IOException {
@@ -245,8 +247,8 @@ class RestServerIT {
     @Test
     void a_complete_request_is_answered_even_if_that_takes_longer_than_the_time_to_send_it() throws IOException {
         try (RawConnection waiting = rest.connect()) {
-            // The methods of the fake API server are synchronized. Holding its monitor therefore blocks the request's
-            // thread until the later connection has expired.
+            // The fake API server's methods are synchronized, so this block delays the answer to the first request. The
+            // delay ends once the server has closed a second connection for not sending a request in time.
             synchronized (rest.kubernetes) {
                 waiting.send(RestFixture.request("GET /v1/actions", "", LOGIN));
                 try (RawConnection later = rest.connect()) {

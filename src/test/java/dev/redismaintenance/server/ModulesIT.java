@@ -89,7 +89,10 @@ class ModulesIT {
         }
     }
 
-    /** Only the target has the module. {@code INFO} is read first, and a refusal by the server reveals what it does not show. */
+    /**
+     * The module rules out atomic slot migration, but only the target has loaded it. The server refuses an atomic
+     * migration, and the operator must move the slots key by key instead.
+     */
     @Test
     void slots_move_key_by_key_if_only_the_target_has_the_module() throws Exception {
         try (ThreePrimaries cluster = new ThreePrimaries(Flavour.VALKEY_91)) {

@@ -18,7 +18,7 @@ public final class OlderKeys {
         return Certificates.pem(rsa ? "RSA PRIVATE KEY" : "EC PRIVATE KEY", key);
     }
 
-    /** Returns the inner sequence that ends where the whole key ends. */
+    /** Returns the key in its older format, which PKCS#8 wraps as a DER sequence at the very end of its bytes. */
     private static byte[] inside(byte[] der) {
         for (int i = 1; i < der.length; i++) {
             if (der[i] == SEQUENCE && header(der, i) + length(der, i) == der.length) {

@@ -10,7 +10,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests the format of the annotation in which the operator stores a repair. */
+/**
+ * Tests the format of the annotation in which the operator records its progress while it spreads primaries and replicas
+ * over the workers.
+ */
 class RepairRecordTextTest {
     private static final String A = "a".repeat(40);
     private static final String B = "b".repeat(40);

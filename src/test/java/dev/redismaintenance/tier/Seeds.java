@@ -20,7 +20,10 @@ import java.util.stream.Stream;
  * @param least the minimum number of random cases in every tier
  */
 public record Seeds(long first, int cases, List<Long> failedOnce, int least) {
-    /** In a smaller sample, the share of cases that reach a state is too random to check. */
+    /**
+     * {@link #forAllReaching} checks its share only with at least this many cases. With fewer, the share varies too
+     * much by chance.
+     */
     private static final int SAMPLE = 60;
 
     public static Seeds from(long first, int cases, Long... failedOnce) {
@@ -53,10 +56,10 @@ public record Seeds(long first, int cases, List<Long> failedOnce, int least) {
     }
 
     /**
-     * Checks all cases like {@link #forAll}, and also fails if too few cases reach the state that the property is
-     * about. Otherwise, the test could pass without ever checking that state.
+     * Checks all cases like {@link #forAll}, and also fails if too few of them produce the situation under test. For
+     * example, a property about failovers would prove nothing if no random case had a failover.
      *
-     * @param property checks one seed, and returns whether the case reached that state
+     * @param property checks one seed, and returns whether its case produced that situation
      */
     public void forAllReaching(double leastShare, LongPredicate property) {
         AtomicInteger reached = new AtomicInteger();

@@ -3,7 +3,10 @@ package dev.redismaintenance.tier;
 import java.util.List;
 import java.util.Locale;
 
-/** Says how much of the tests a run executes. The Maven profiles {@code short} and {@code long} select a tier. */
+/**
+ * Selects how many random cases and variants the tests run. The Maven profiles {@code short} and {@code long} each
+ * select a tier.
+ */
 public enum Tier {
     /** {@code make test-fast} and {@code make test}. */
     SHORT(60, 17),
@@ -25,8 +28,8 @@ public enum Tier {
     }
 
     /**
-     * Returns n, where a test that replays a maintenance interrupts the operator only at every n-th call. One replay
-     * for every call would take time that grows with the square of the number of calls.
+     * Returns n for the tests that repeat a maintenance and interrupt the operator at a different call each time. They
+     * try only every n-th call, because trying all calls takes quadratic time.
      */
     public int interruptionStride() {
         return interruptionStride;

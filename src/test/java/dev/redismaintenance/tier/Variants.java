@@ -12,7 +12,10 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.ArgumentsSource;
 import org.junit.jupiter.params.support.ParameterDeclarations;
 
-/** The arguments of a parameterized test, usually servers. The short tier takes the first, and {@code make test-all} takes all. */
+/**
+ * Lists the arguments of a parameterized test, usually server versions. By default, {@code make test} runs only the
+ * first entry, and {@code make test-all} runs all.
+ */
 @ArgumentsSource(Variants.Provider.class)
 @Target({ElementType.TYPE, ElementType.METHOD})
 @Retention(RetentionPolicy.RUNTIME)
@@ -20,7 +23,7 @@ public @interface Variants {
     /** One string for each variant, with commas between its arguments. */
     String[] value();
 
-    /** The number of variants that the short tier runs. */
+    /** How many of the entries {@code make test} and {@code make test-fast} run. */
     int inShortTier() default 1;
 
     final class Provider extends AnnotationBasedArgumentsProvider<Variants> {

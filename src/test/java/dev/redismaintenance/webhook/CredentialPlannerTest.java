@@ -107,10 +107,10 @@ class CredentialPlannerTest {
         }
 
         /**
-         * Lets the pods run for the given time.
+         * Lets the simulated operator pods run for the given time.
          *
-         * @param withoutGap whether every pod must always be able to answer an API server whose webhook configuration
-         *     is up to ten seconds old
+         * @param withoutGap whether to require that no webhook call would fail at any second, even if the API server
+         *     uses a webhook configuration that is ten seconds old
          */
         void pass(Duration time, boolean withoutGap) {
             for (int second = 0; second < time.toSeconds(); second++) {
@@ -146,9 +146,9 @@ class CredentialPlannerTest {
             cluster.pass(Duration.ofMinutes(45), true);
 
             assertEquals(3, cluster.issued);
-            // The start takes two writes, each renewal takes eight, and each of the four new token periods takes one.
-            // Each new key may take one more write, because a pod with a slow clock writes its token for the previous
-            // period.
+            // The pods must not keep overwriting each other. Expected writes: 2 at the start, 8 for each of two
+            // certificate renewals, and 1 for each of four token changes. Each new key can cost one more write, because
+            // a pod with a slow clock writes the token of the previous period.
             assertTrue(cluster.writes <= 2 + 2 * 8 + 4 + cluster.issued, cluster.writes + " writes");
         });
     }

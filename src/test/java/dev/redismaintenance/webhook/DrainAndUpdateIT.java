@@ -112,8 +112,8 @@ class DrainAndUpdateIT {
             Kubernetes kubernetes = new Fabric8Kubernetes(ground.client);
             PodFacts primary = kubernetes.pod(ground.namespace, "cache-1").orElseThrow();
 
-            // Version 76956e47 released a pod that belonged to no cluster with only this label, and without an
-            // annotation.
+            // Operator version 76956e47 could mark a pod as safe to evict with this label alone, without an annotation.
+            // Such a leftover label must not let a primary be evicted.
             ground.client
                     .pods()
                     .inNamespace(ground.namespace)
@@ -148,8 +148,8 @@ class DrainAndUpdateIT {
     }
 
     /**
-     * The Vertical Pod Autoscaler and the descheduler repeat an eviction only after minutes, so the webhook has to
-     * reach its decision within a single call.
+     * A replica that was already cleared for eviction stops answering. The webhook must ask its primary instead, and
+     * decide within one call, because the Vertical Pod Autoscaler and the descheduler retry only after minutes.
      */
     @Test
     void a_released_replica_that_is_silent_leaves_on_the_word_of_its_primary(@TempDir Path directory) throws Exception {

@@ -65,8 +65,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests the second webhook configuration, which fails closed, on a real API server with the chart's permissions and
- * policies. The pods run no server.
+ * Tests the operator's second webhook configuration, which makes the API server refuse to stop held pods when the
+ * webhook does not answer. The API server is real and has the chart's permissions and policies. No Redis runs.
  */
 class FailClosedIT {
     private static final Timing QUICK =
@@ -219,8 +219,8 @@ class FailClosedIT {
     @Test
     void a_hold_is_entered_without_waiting_for_the_next_check() throws InterruptedException {
         FailClosedWorkloadFinder source = source(FailClosedMode.Held);
-        // The API server needs a moment to notice the new permissions. A pod with short intervals waits for that first,
-        // because the pod with the one-hour interval tries only once.
+        // The API server needs a moment to apply the new permissions. A webhook that retries quickly waits for that
+        // first, because the webhook under test would retry only after an hour.
         installed.stop(start(source, QUICK));
         start(source, new Timing(Duration.ofHours(1), QUICK.settle(), QUICK.tokenPeriod(), QUICK.lifetime()));
 
@@ -244,8 +244,8 @@ class FailClosedIT {
         maintenance.getSpec().setPodName("cache-1");
         NodeMaintenance created = ground.client.resource(maintenance).create();
 
-        // The cache does not contain the maintenance yet. Only the operator's direct read from the API server keeps the
-        // StatefulSet in the fail-closed configuration.
+        // The operator's informer has not seen the new NodeMaintenance yet. The operator must ask the API server
+        // directly, or it would drop the StatefulSet from the fail-closed webhook in the middle of its update.
         pod("cache-1").delete();
         pod("queue-0").delete();
         awaitSelected(cache);

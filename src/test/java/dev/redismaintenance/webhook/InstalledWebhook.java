@@ -240,7 +240,10 @@ public final class InstalledWebhook implements AutoCloseable {
         webhook.close();
     }
 
-    /** Takes the verb {@code watch} out of the roles, as an earlier version installed them. */
+    /**
+     * Removes the verb {@code watch} from the operator's RBAC roles, to imitate roles that an earlier version
+     * installed.
+     */
     void forbidWatches() {
         Chart.of(Role.class, objects).forEach(role -> forbidWatches(role, role.getRules()));
         Chart.of(ClusterRole.class, objects).forEach(role -> forbidWatches(role, role.getRules()));

@@ -54,8 +54,8 @@ class WebhookIT {
     private static final Timing QUICK =
             new Timing(Duration.ofMillis(200), Duration.ofSeconds(6), Duration.ofSeconds(8), Duration.ofDays(1));
     /**
-     * With this timing, no new token is due during a test. Only a watch or polling can then make the webhook repair its
-     * objects.
+     * The webhook's token does not rotate during a test with this timing. A rotation rewrites the webhook's Kubernetes
+     * objects, and would hide whether the webhook notices changes to them by a watch or by polling.
      */
     private static final Timing LASTING_TOKEN =
             new Timing(QUICK.poll(), QUICK.settle(), Duration.ofDays(10_000), QUICK.lifetime());
@@ -233,8 +233,8 @@ class WebhookIT {
     void a_call_with_a_wrong_token_does_not_reach_the_policy() {
         install("Fail");
         Timing slow = new Timing(Duration.ofHours(1), QUICK.settle(), Duration.ofHours(1), QUICK.lifetime());
-        // The API server needs a moment to notice the new permissions. A pod with short intervals waits for that first,
-        // because the slow pod tries only once.
+        // The API server needs a moment to apply the new permissions. A webhook that retries quickly waits for that
+        // first, because the webhook under test would retry only after an hour.
         installed.stop(installed.ready(launch(QUICK)));
         installed.ready(launch(slow));
 
@@ -373,7 +373,10 @@ class WebhookIT {
         assertHeld();
     }
 
-    /** The second case is the control: a killed pod closes its connections without announcing the close first. */
+    /**
+     * The API server sends a call on a connection that a stopping operator pod has just closed. After an orderly
+     * shutdown, the call reaches the other pod, which refuses the eviction (429). After a kill, the call fails (500).
+     */
     @ParameterizedTest
     @CsvSource({"true, 429", "false, 500"})
     void a_call_that_crosses_the_end_of_its_connection_is_repeated_at_the_other_pod(boolean orderly, int code)

@@ -170,8 +170,8 @@ class WebhookServerTest {
     }
 
     /**
-     * kubectl repeats an eviction every five seconds. The API server then uses a connection that it opened earlier and
-     * has not used yet.
+     * The webhook must keep unused connections open. The API server can open one in advance, and use it only when
+     * kubectl retries an eviction five seconds later.
      */
     @Test
     void an_unused_connection_and_a_slow_body_are_still_answered_after_more_than_ten_seconds() throws IOException {

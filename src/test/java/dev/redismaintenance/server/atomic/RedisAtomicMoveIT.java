@@ -35,8 +35,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests the atomic slot migration of Redis 8.8 with three primaries. In that migration, the target fetches whole ranges
- * of slots in a task.
+ * Tests the atomic slot migration of Redis 8.8 with three primaries. The target fetches whole ranges of slots from the
+ * source in one background job, which Redis calls a task.
  */
 class RedisAtomicMoveIT {
     private static final SlotRanges SLOTS = SlotRanges.of(0, 999);
@@ -111,7 +111,7 @@ class RedisAtomicMoveIT {
         assertEquals(before, data.digests(List.of(cluster.source)));
     }
 
-    /** Each task first copies the function libraries. */
+    /** Redis copies the source's function libraries to the target at the start of each atomic migration. */
     @Test
     void the_function_libraries_of_the_source_come_along() throws Exception {
         cluster.tell(cluster.source, "FUNCTION", "LOAD", LIBRARY);
@@ -120,7 +120,10 @@ class RedisAtomicMoveIT {
         assertTrue(cluster.tell(cluster.target, "FUNCTION", "LIST").contains("mine"));
     }
 
-    /** A task can exceed maxmemory without an error from the server. */
+    /**
+     * Redis lets an atomic migration fill the target beyond maxmemory without an error, so the operator has to check
+     * the free memory itself.
+     */
     @Test
     void a_target_that_has_no_room_any_more_gets_no_further_task() throws Exception {
         LocalServer empty = cluster.addEmpty(Flavour.REDIS_88);
@@ -169,8 +172,9 @@ class RedisAtomicMoveIT {
     }
 
     /**
-     * Slows the copy down and shortens the node timeout. The forked child of a frozen source still completes the copy
-     * before the other nodes suspect the source. The target then waits for the source to hand the slots over.
+     * Prepares a test that freezes the source during a migration. The source's forked child keeps running, and is timed
+     * to finish sending the keys before the other nodes suspect the source of having failed. The target then has all
+     * keys, and waits for the frozen source to hand the slots over.
      */
     private void slowCopyAndQuickSuspicion() {
         cluster.servers().forEach(server -> cluster.tell(server, "CONFIG", "SET", "cluster-node-timeout", "3000"));
@@ -202,7 +206,10 @@ class RedisAtomicMoveIT {
         ThreePrimaries.eventually("the source has ended it", () -> !active(cluster.source));
     }
 
-    /** If only the source cancels a task, the target restarts the task within a second. */
+    /**
+     * The operator must cancel an abandoned migration on the target. If only the source cancels it, the target starts
+     * it again within a second.
+     */
     @Test
     void a_task_that_an_operator_has_left_is_ended_for_good_where_it_was_begun() throws Exception {
         cluster.fill(SLOTS, 10, 10);
@@ -220,7 +227,10 @@ class RedisAtomicMoveIT {
         assertEquals(ThreePrimaries.OF_SOURCE, cluster.own(cluster.source).slots());
     }
 
-    /** Uses one slot, so that the task cannot shrink, and writes that exceed the source's output buffer. */
+    /**
+     * Writes during the migration overflow the source's output buffer, so each attempt fails. The test moves a single
+     * slot, so that the operator cannot retry with fewer slots and has to report the setting to raise.
+     */
     @Test
     void where_the_stream_outgrows_the_sources_buffer_each_time_a_person_is_told_what_to_change() throws Exception {
         populate(0, 20_000, 10);
@@ -255,7 +265,10 @@ class RedisAtomicMoveIT {
         assertFalse(active(cluster.target));
     }
 
-    /** Redis 8.8 counts the keys of a slot without an owner only while that slot is open. */
+    /**
+     * Redis 8.8 reports no keys for a slot without an owner, unless the slot is open for a migration. The operator
+     * therefore opens the slot to count its keys, and must close it again.
+     */
     @Test
     void keys_of_a_slot_that_nobody_owns_are_counted_and_the_slot_is_closed_again() throws Exception {
         cluster.fill(SlotRanges.of(7, 7), 3, 10);

@@ -21,8 +21,8 @@ import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 
 /**
- * Tests a migration whose target has outdated copies of all but one key of a slot. The test withdraws a permission to
- * interrupt the deletion of these copies.
+ * An aborted slot migration has left keys on the target, which the operator must delete before it moves the slot again.
+ * The tests interrupt that clean-up by denying one of its commands in the ACL.
  */
 @ParameterizedClass
 @Variants({"VALKEY_91", "VALKEY_81", "REDIS_70", "REDIS_88"})

@@ -30,8 +30,8 @@ class IncompatibleTargetIT {
     private final JedisSlotWork work = new JedisSlotWork();
 
     /**
-     * An earlier version of the operator, or redis-cli, opens a slot without checking the target, and fails only when
-     * it moves the first key.
+     * The test starts with slots that are already MIGRATING to a server too old to read their keys. redis-cli or an
+     * earlier operator version can leave this state, because both notice the problem only at the first key.
      */
     @ParameterizedTest
     @CsvSource({"REDIS_80, REDIS_70", "VALKEY_91, VALKEY_81"})

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Generates links to the other pages in the directory of the page of {@code make bench}. Each link shows the title of
- * its page.
+ * Generates the links from the page that {@code make bench} writes to the other benchmark pages in its directory. Each
+ * link shows the title of its page.
  */
 final class OtherPages {
     private OtherPages() {}

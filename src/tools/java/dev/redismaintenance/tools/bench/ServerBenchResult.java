@@ -14,7 +14,10 @@ import java.util.stream.Stream;
  */
 final class ServerBenchResult {
     private static final String OURS = "ours";
-    /** A handover waits for a timer of 100 ms in the servers, so smaller differences between pauses are chance. */
+    /**
+     * Write pauses that differ by less than this are reported as equal. A handover waits for a 100 ms timer in the
+     * servers, so its pause varies that much by chance.
+     */
     private static final double CHANCE_MILLIS = 100;
 
     private final List<String> servers;

@@ -3,7 +3,7 @@ package dev.redismaintenance.tools.e2e;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Pastes the commands of a message into a shell, as a user would. */
+/** Runs the shell command that a message of the operator recommends, as a user would paste it. */
 final class Advice {
     private static final Pattern START =
             Pattern.compile("for pod in |(if )?kubectl (exec|patch|label|rollout undo|get secret|delete pdb) ");

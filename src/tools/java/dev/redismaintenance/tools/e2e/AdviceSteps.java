@@ -17,8 +17,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The {@link HoldCase}s in which the test does only what the operator's message advises, as a user would. A step throws
- * unless the commands of the message end the hold.
+ * End-to-end cases in which the operator reports a problem, and the test does only what the operator's message
+ * recommends. A case fails unless that solves the problem.
  */
 record AdviceSteps(HoldSteps steps) {
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
@@ -68,8 +68,9 @@ record AdviceSteps(HoldSteps steps) {
     }
 
     /**
-     * Servers that demand a client certificate refuse the command in the message, so the test takes the alternative
-     * steps that the message names.
+     * The servers get a new certificate authority, and demand client certificates. The command that the operator
+     * recommends cannot connect to them, so the test follows the message's alternative: trust both authorities, and
+     * delete the updated pod.
      */
     void mutualTls() {
         cluster().withMutualTls().create(0, SMALL);
@@ -124,8 +125,8 @@ record AdviceSteps(HoldSteps steps) {
     }
 
     /**
-     * A user of automatic maintenance writes no NodeMaintenance, so the message has to say where to set
-     * {@code allowKeyLoss}.
+     * A primary without a replica can be evicted here only if keys are dropped. The operator's message must say where
+     * to set {@code allowKeyLoss}, because in automatic mode the user writes no NodeMaintenance that could hold it.
      */
     void keyLoss() {
         cluster().with("OPTIONS", CACHE + "48mb").apply(cluster().name, 3);
@@ -146,8 +147,8 @@ record AdviceSteps(HoldSteps steps) {
     }
 
     /**
-     * The test follows the first message only after the replica that it names has become the primary. The outdated
-     * command must not delete that pod.
+     * The operator recommends a command that deletes a replica's pod, to move it to another worker. The test promotes
+     * that replica first, and then runs the outdated command, which must not delete what is now a primary.
      */
     void movedReplica() {
         List<List<Pod>> byWorker = createPodsByWorker();
@@ -189,7 +190,8 @@ record AdviceSteps(HoldSteps steps) {
                         byWorker.stream().map(pods -> pods.get(1)).toList(),
                         SMALL);
         cluster().protect();
-        // Each verdict advises one swap of replicas, and three shards need two swaps.
+        // Each shard has both copies on one worker. The operator recommends one swap of two replicas at a time, so
+        // three shards need two recommendations.
         String first = verdict("Resilient", "ShardOnOneWorker");
         Advice.follow(first);
         Polling.untilNothing(
@@ -246,8 +248,8 @@ record AdviceSteps(HoldSteps steps) {
     }
 
     /**
-     * Waits until the condition has this reason, and returns its message. The method changes an annotation, which makes
-     * the operator check the cluster at once.
+     * Waits until a condition of the cluster's ProtectedCluster has this reason, and returns its message. It first
+     * changes an annotation of the StatefulSet, which makes the operator check the cluster at once.
      */
     private String verdict(String type, String reason) {
         Kube.in(

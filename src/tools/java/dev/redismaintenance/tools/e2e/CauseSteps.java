@@ -9,8 +9,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * The {@link RestraintCase}s about a cluster that has a fault. When the operator holds a pod, it has to name the fault
- * at once, and it has to let the pod go when the fault is repaired.
+ * End-to-end cases in which a fault of the cluster blocks a drain. The operator must name the fault at once, and must
+ * allow the eviction when the fault is repaired.
  */
 final class CauseSteps {
     private static final String COMMAND = "kubectl exec ";
@@ -111,7 +111,8 @@ final class CauseSteps {
     }
 
     /**
-     * A budget that Kubernetes could never evaluate gets no {@code observedGeneration} (measured on Kubernetes 1.34).
+     * The operator must report a PodDisruptionBudget that Kubernetes has never been able to evaluate, although such a
+     * budget has no {@code observedGeneration} (measured on Kubernetes 1.34).
      */
     void failedNewBudget() {
         cluster.create();
@@ -121,8 +122,8 @@ final class CauseSteps {
     }
 
     /**
-     * Kubernetes cannot count the pods that a Job should have. So a budget that selects the Job's pod allows no
-     * eviction.
+     * Runs a Job to break the PodDisruptionBudget that selects its pod. Kubernetes cannot tell how many pods a Job
+     * should have, so that budget allows no eviction.
      */
     private void runJob() {
         Kube.apply("""
@@ -182,8 +183,8 @@ final class CauseSteps {
     }
 
     /**
-     * The advised command sets {@code masterauth} only on the running servers. So the successor of each evicted pod
-     * lacks the setting again, and the message of the next hold has to name the setting too.
+     * The replicas lack {@code masterauth}, so they cannot sync. The operator recommends a command that sets it only on
+     * the running servers. Each recreated pod lacks it again, so the operator must repeat the advice.
      */
     void noMasterauth() {
         cluster.with("IMAGE", "redis:7.0")

@@ -9,7 +9,10 @@ import java.util.Optional;
 enum ClientCase {
     /** The pod is deleted as soon as the maintenance is Ready. */
     HANDOVER(Optional.of("")),
-    /** The slots move away and back, and the maintenance waits for the clients. */
+    /**
+     * The primary's slots migrate to other primaries and back, instead of a failover. The maintenance waits for the
+     * clients to follow the slots.
+     */
     SLOTS(Optional.of(", demoteNode: false, waitForClientsSeconds: 5")),
     /** The pod is deleted without a maintenance. */
     DELETION(Optional.empty());

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** One running program of {@code hack/clients}. */
+/** A running test program from {@code hack/clients}, which sends traffic through one Redis client library. */
 record ClientProgram(String library, boolean recommended, String key, Path log, Process process) {
     static final List<String> WORKLOADS = List.of("write", "script", "message");
 

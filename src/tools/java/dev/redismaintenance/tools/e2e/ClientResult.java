@@ -6,9 +6,10 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * The result of one {@link ClientCase}.
+ * What the client libraries experienced in one {@link ClientCase}.
  *
- * @param staleClients the message of the condition StaleClients at the time when the maintenance became Ready
+ * @param staleClients the operator's warning about clients that still used the old primary when the maintenance became
+ *     Ready (the condition StaleClients)
  */
 record ClientResult(ClientCase tried, List<Program> programs, Optional<String> staleClients) {
     /**

@@ -81,7 +81,7 @@ final class ClusterWatch implements AutoCloseable {
                         .findFirst());
     }
 
-    /** Returns the pods that the operator has marked as asked to leave or as drainable. */
+    /** Returns the pods that the operator has marked as waiting to be stopped, or as safe to stop. */
     List<String> markedPods() {
         return pods.getStore().list().stream()
                 .map(Pod::getMetadata)

@@ -6,22 +6,34 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The runs of one {@link DisruptionCase} with each protection, all measured by the same command. */
+/**
+ * The runs of one disruption, such as a drain, with the operator and with each alternative, such as a preStop hook. All
+ * were measured by the same command.
+ */
 record Comparison(DisruptionCase disruption, Map<Protection, Runs<DisruptionResult>> runs) {
     static final List<Protection> PROTECTIONS = List.of(
             Protection.PLAIN, Protection.TUNED_SIGTERM, Protection.HOOK, Protection.TUNED_HOOK, Protection.WEBHOOK);
 
-    /** The attempts that a drain of the case {@code drains} needs with the operator (measured). */
+    /**
+     * How often kubectl may try to evict one pod in the case {@code drains} before the benchmark reports a regression.
+     * The value is the measured number.
+     */
     private static final int MOST_ATTEMPTS = 2;
 
-    /** Whether each protection that the case compares has a result. Only then is the case written to the page. */
+    /**
+     * Returns whether the operator and every compared alternative have a result. An incomplete comparison is not
+     * written to the benchmark page.
+     */
     boolean complete() {
         return PROTECTIONS.stream()
                 .filter(disruption::compares)
                 .allMatch(protection -> !with(protection).finished().isEmpty());
     }
 
-    /** Returns the clear regressions of the operator. {@link DisruptionResult} checks each single run for losses. */
+    /**
+     * Returns the limits that the operator's median run exceeds: the pause of writes, and the eviction attempts.
+     * {@link DisruptionResult} checks each single run for lost data.
+     */
     List<String> violations() {
         Runs<DisruptionResult> ours = with(Protection.WEBHOOK);
         Optional<String> attempts = ours.counts(DisruptionResult::mostAttempts)

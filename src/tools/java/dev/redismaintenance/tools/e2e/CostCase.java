@@ -16,12 +16,15 @@ enum CostCase {
     PRESENT_LOOP,
     EARLIER_LOOP;
 
-    /** The earlier version has to be built from the git history, so its cases run only if they are named. */
+    /**
+     * Returns the cases that run by default. Those that measure an earlier operator version are left out, because that
+     * version has to be built from the git history.
+     */
     static CostCase[] byDefault() {
         return Stream.of(values()).filter(costCase -> !costCase.earlier()).toArray(CostCase[]::new);
     }
 
-    /** A case with a CPU limit brings its case without the limit along, so that one command measures both. */
+    /** Adds to each case with a CPU limit the same case without the limit, so that one command can compare the two. */
     static List<CostCase> withBaselines(List<CostCase> selected) {
         return selected.stream()
                 .flatMap(costCase -> Stream.concat(costCase.withoutLimit().stream(), Stream.of(costCase)))

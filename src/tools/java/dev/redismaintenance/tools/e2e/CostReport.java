@@ -13,10 +13,16 @@ import java.util.stream.Stream;
 
 /** Judges the runs of the {@link CostCase}s that one command has measured, and shows them as a Markdown table. */
 record CostReport(Map<CostCase, Runs<CostResult>> cases) {
-    /** The drain of ten pods and their return need 6 lists of NodeMaintenances (measured). */
+    /**
+     * A drain of ten pods and their return fails the benchmark with more LIST requests for NodeMaintenances than this.
+     * The measured number is 6.
+     */
     private static final int MOST_LISTS = 50;
 
-    /** About twice the 168 writes of NodeMaintenances that the drain of ten pods and their return need (measured). */
+    /**
+     * A drain of ten pods and their return fails the benchmark with more writes of NodeMaintenances than this. The
+     * measured number is 168.
+     */
     private static final int MOST_WRITES = 340;
 
     private static final String HEAD = """
@@ -49,7 +55,10 @@ record CostReport(Map<CostCase, Runs<CostResult>> cases) {
                 ratios(costCase));
     }
 
-    /** The earlier version is only measured, so it has no violations. */
+    /**
+     * Returns the requirements that the present operator version misses. The earlier version runs only for comparison,
+     * and is not checked.
+     */
     List<String> violations() {
         return cases.keySet().stream()
                 .filter(costCase -> !costCase.earlier())

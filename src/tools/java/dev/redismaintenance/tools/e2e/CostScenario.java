@@ -30,7 +30,10 @@ record CostScenario(KubernetesClient client, Options options, Installation insta
         return result;
     }
 
-    /** With local volumes, every pod returns to its worker, so both versions do the same work. */
+    /**
+     * Drains the workers in turn. Local volumes make every pod return to its worker, so that the compared operator
+     * versions do the same work.
+     */
     private CostResult loop() {
         OperatorCost before = OperatorCost.now(client);
         LoopResult loop = new LoopScenario(client, options, LoopCase.LOCAL_0).run();

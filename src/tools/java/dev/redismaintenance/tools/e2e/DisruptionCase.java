@@ -65,7 +65,10 @@ enum DisruptionCase {
         return variations;
     }
 
-    /** Whether the story {@code webhook} runs this case. Large shards need too much time and memory for a test. */
+    /**
+     * Returns whether the end-to-end test {@code E2E_STORIES=webhook} runs this case. Large shards need too much time
+     * and memory for it, so only the benchmark runs them.
+     */
     boolean tested() {
         return this != LARGE_SHARDS;
     }
@@ -103,8 +106,8 @@ enum DisruptionCase {
     }
 
     /**
-     * Returns the values of the chart. The cases that wait for an eviction request to expire shorten the request's
-     * lifetime.
+     * Returns the Helm values for the operator. Some cases wait until the operator gives up on an eviction that nobody
+     * retries, so they shorten that wait to 30 seconds.
      */
     String chartValues() {
         return "automatic: { enabled: true, webhook: { enabled: true%s } }\n"

@@ -42,7 +42,10 @@ record DisruptionResult(
         return timed.stream().mapToInt(step -> step.attempts().orElse(0)).max().orElse(0);
     }
 
-    /** Returns the requirements that do not hold. A cluster that the operator does not protect has no requirements. */
+    /**
+     * Returns the requirements that this run has missed. Runs without the operator serve only for comparison, and are
+     * not checked.
+     */
     List<String> violations() {
         return disruption.requirements().stream()
                 .filter(requirement -> protection.annotated() && !requirement.holdsFor(this))

@@ -18,7 +18,10 @@ final class DisruptionSteps {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final Duration UPDATE_TIMEOUT = Duration.ofMinutes(7);
     private static final Duration LARGE_UPDATE_TIMEOUT = Duration.ofMinutes(15);
-    /** The time in which nothing may happen. It is four times the default of {@code automatic.cordonSeconds}. */
+    /**
+     * How long a test watches to confirm that the operator does nothing. It is four times the default of
+     * {@code automatic.cordonSeconds}.
+     */
     private static final Duration QUIET = Duration.ofSeconds(20);
 
     private final SampleCluster cluster;
@@ -59,8 +62,8 @@ final class DisruptionSteps {
     void drainWhileReplicaCopies() {
         String replica = cluster.replicaOf(cluster.primaryOn(first));
         kubectl("delete", "pod", replica);
-        // With the tuned readiness probe, a replica is not ready before it is in sync. So the test waits only until the
-        // replica has started and has been probed once more.
+        // The drain must begin while the replica still copies. The test cannot wait for the pod to be ready, because
+        // one of the compared readiness probes passes only after the copy. So it waits for the start and one probe.
         await("the start of " + replica, () -> cluster.isRunning(replica));
         Polling.pause(PROBE);
         require(!SampleCluster.inSync(replica), replica + " is in sync before the drain has begun");

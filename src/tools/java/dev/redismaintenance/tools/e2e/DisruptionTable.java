@@ -45,7 +45,9 @@ final class DisruptionTable {
                 .map(Integer::longValue));
     }
 
-    /** All runs of a case have the same timed steps, such as its three drains. */
+    /**
+     * Formats one figure for each timed step of a case, such as each of its three drains. All runs have the same steps.
+     */
     private static String eachStep(Runs<DisruptionResult> runs, IntFunction<String> figure) {
         int steps = runs.finished().stream()
                 .mapToInt(run -> run.timed().size())

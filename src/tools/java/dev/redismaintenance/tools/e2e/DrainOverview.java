@@ -17,7 +17,10 @@ import java.util.stream.Stream;
  * page, because each case can be measured by a separate command.
  */
 final class DrainOverview {
-    /** A handover waits for a timer of 100 ms in the servers, so smaller differences between pauses are chance. */
+    /**
+     * Write pauses that differ by less than this are reported as equal. A handover waits for a 100 ms timer in the
+     * servers, so its pause varies that much by chance.
+     */
     private static final Duration CHANCE = Duration.ofMillis(100);
 
     private final List<OverviewRow> rows;

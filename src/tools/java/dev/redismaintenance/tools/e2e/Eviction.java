@@ -7,8 +7,8 @@ enum Eviction {
     REAL("", "{}"),
     DRY_RUN_IN_QUERY("?dryRun=All", "{}"),
     /**
-     * The operator's own probe: a dry run from the operator's namespace, which the webhook refuses whenever it holds
-     * the pod.
+     * A dry run from a service account in the operator's namespace, as the operator sends it to test its own webhook.
+     * The webhook refuses it for every pod that it would hold.
      */
     PROBE("?dryRun=All", "{}"),
     /** {@code kubectl drain --dry-run=server} sends this form. */

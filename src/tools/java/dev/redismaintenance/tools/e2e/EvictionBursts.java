@@ -19,8 +19,8 @@ record EvictionBursts(ReleaseRun run) {
     private static final int BURSTS_PER_RESTART = 10;
 
     /**
-     * The test takes the namespace's Lease, so that the operator cannot begin a handover. The primaries then stay held
-     * for as long as the bursts last.
+     * Sends the bursts while the test holds the Lease {@code redis-maintenance}, the lock that the operator needs to
+     * change the servers. No handover can begin, so the webhook must refuse every eviction of a primary.
      */
     void send() {
         ReleaseCluster cluster = run.cluster();
@@ -64,8 +64,8 @@ record EvictionBursts(ReleaseRun run) {
                     restart.join();
                     restart = CompletableFuture.runAsync(OperatorPods::restart, threads);
                 }
-                // The bursts come at a fixed rate, so that a later burst coincides with any timer that an earlier burst
-                // has started in the webhook.
+                // The bursts start exactly five seconds apart, so that a later burst arrives just when a timeout
+                // expires that an earlier burst has started in the webhook.
                 Polling.pause(Duration.between(Instant.now(), first.plus(Evictions.RETRY.multipliedBy(burst))));
             }
             restart.join();

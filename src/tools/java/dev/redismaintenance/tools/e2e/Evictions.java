@@ -30,10 +30,10 @@ final class Evictions {
 
     enum Outcome {
         EVICTED,
-        /** The pod does not exist, or a successor has its name. */
+        /** The pod no longer exists, or a new pod has replaced it under the same name. */
         GONE,
         REFUSED,
-        /** The refusal has {@code Retry-After}. */
+        /** The eviction was refused with {@code Retry-After}, which asks the client to try again in a second. */
         REFUSED_BRIEFLY,
         FAILED_CALL
     }
@@ -99,8 +99,8 @@ final class Evictions {
     }
 
     /**
-     * One call of client-go repeats a request up to ten times, for as long as the refusal has Retry-After
-     * ({@code with_retry.go}).
+     * Evicts the pod as one call of client-go does, which retries up to ten times while the refusal has
+     * {@code Retry-After} (see its {@code with_retry.go}).
      */
     Answer askLikeClientGo(Pod pod) {
         Answer answer = askAndShow(pod);

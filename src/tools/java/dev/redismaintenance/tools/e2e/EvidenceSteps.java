@@ -5,13 +5,13 @@ import java.util.Optional;
 import redis.clients.jedis.Jedis;
 
 /**
- * The {@link ReleaseCase}s in which the operator has no proof that the cluster can do without a pod or a worker, and so
- * must not release the pod.
+ * End-to-end cases in which the operator cannot prove that a pod is safe to stop, for example because its server does
+ * not answer. The operator must keep refusing the eviction.
  */
 final class EvidenceSteps {
     /**
-     * How long a pod must stay held. An operator that wrongly releases a pod does so after about five seconds, or after
-     * up to 15 seconds while other cases keep two cores busy (measured).
+     * How long the test requires evictions to be refused. A faulty operator allows the eviction after about five
+     * seconds, or after up to 15 seconds on two busy cores (measured).
      */
     private static final Duration HOLD = Duration.ofSeconds(25);
 
@@ -29,8 +29,8 @@ final class EvidenceSteps {
     }
 
     /**
-     * The other servers know the primary only by the address of its Service. So while the primary is silent, no answer
-     * tells the operator that this pod is a primary.
+     * A primary stops answering, and {@code CLUSTER NODES} lists it under a Service's address instead of its pod's. The
+     * operator thus cannot learn the pod's role from any server, and must refuse the eviction.
      */
     void silentPrimary() {
         cluster.create();
@@ -62,8 +62,8 @@ final class EvidenceSteps {
     }
 
     /**
-     * The replica must stay while its primary cannot write to its directory. The replica would return with a new
-     * address, and the primary would exit because it cannot store that address in {@code nodes.conf}.
+     * The operator must refuse to evict a replica whose primary cannot write to its data directory. The replica would
+     * return with a new address, and the primary would exit when it fails to store that in {@code nodes.conf}.
      */
     void failedSave() {
         cluster.create();
@@ -74,22 +74,21 @@ final class EvidenceSteps {
         cluster.awaitInfo(cluster.primary(), "rdb_last_bgsave_status:err");
         run.requireHeld(cluster.replica(), HOLD, "its primary cannot save");
         cluster.shell(cluster.primary(), "chmod 755 /data/server");
-        // The server also repeats a failed save by itself, and refuses a second save meanwhile. So this save is
-        // scheduled.
+        // The server retries the failed save by itself, and refuses a plain BGSAVE meanwhile, hence SCHEDULE.
         cluster.shell(cluster.primary(), "valkey-cli bgsave schedule");
         cluster.awaitInfo(cluster.primary(), "rdb_last_bgsave_status:ok");
         run.evictAndFinish(cluster.replica());
     }
 
     /**
-     * The test ends the situation with a failover. Otherwise the deleted primary would return without its keys before
-     * the other servers notice that it was gone.
+     * The operator must refuse to evict a replica whose primary is terminating. The test promotes the replica before it
+     * lets the primary stop, because the primary would otherwise restart empty and still be the primary.
      */
     void terminatingPrimary() {
         cluster.create();
         cluster.protect();
         cluster.shell(cluster.primary(), "touch /faults/slow-stop");
-        // The test deletes the pod as a collection, because the operator makes no handover for such a request.
+        // Deleting by field selector bypasses the operator's handover, so the pod terminates as a primary.
         Kube.typed(
                 "delete",
                 "--raw",
@@ -113,8 +112,8 @@ final class EvidenceSteps {
     }
 
     /**
-     * A drain differs from a single eviction, because the operator first has to find out which pods of the worker are
-     * Redis nodes.
+     * The operator is configured with the wrong port for the servers, and must still hold a primary during a drain.
+     * Unlike for a single eviction, it first has to find out which pods on the worker run Redis.
      */
     void wrongPortInDrain() {
         createWithWrongPort();

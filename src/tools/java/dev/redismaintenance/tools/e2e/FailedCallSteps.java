@@ -8,7 +8,10 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** The {@link ReleaseCase}s in which calls of the webhook fail while a primary has the only copy of its keys. */
+/**
+ * End-to-end cases in which the webhook does not answer while a primary has the only copy of its keys. The API server
+ * must still refuse to stop that primary.
+ */
 final class FailedCallSteps {
     private static final Duration FROZEN = Duration.ofSeconds(15);
     private static final String COPY_DELAY = "repl-diskless-sync-delay";
@@ -31,7 +34,10 @@ final class FailedCallSteps {
         run.evictAndFinish(cluster.primary());
     }
 
-    /** The partition limits the update to the primary, because the other pods would only add time. */
+    /**
+     * Freezes the operator while a rolling update waits to replace a primary. The StatefulSet's partition leaves the
+     * other pods out of the update, to save time.
+     */
     void frozenDuringUpdate() {
         createWithWaitingReplica();
         Pod primary = cluster.pod(cluster.primary());
@@ -53,8 +59,8 @@ final class FailedCallSteps {
     }
 
     /**
-     * After the command that frees the pods, the test evicts a replica of another shard. Evicting the held primary
-     * would lose its keys.
+     * With the operator stopped, evictions of the cluster's pods must fail until the documented emergency command
+     * empties the webhook configuration. The test then evicts a replica, because the held primary would lose its keys.
      */
     void noOperator() {
         String unrelated = cluster.name + "-unrelated";
@@ -108,8 +114,8 @@ final class FailedCallSteps {
     }
 
     /**
-     * The StatefulSet controller waits longer after each refusal. The test changes the StatefulSet every second, which
-     * makes the controller try the deletion again at once.
+     * Fails if the rolling update stops the primary within this time. The StatefulSet controller backs off after each
+     * refused deletion, so the test changes the StatefulSet every second to make it retry at once.
      */
     private void requireUpdateHeld(Pod primary, Duration time) {
         Instant end = Instant.now().plus(time);

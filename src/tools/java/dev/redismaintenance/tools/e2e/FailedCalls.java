@@ -17,7 +17,9 @@ record FailedCalls(long open, long closed) {
         return parse(Kube.ctl("get", "--raw", "/metrics"));
     }
 
-    /** The webhooks of other software do not count. */
+    /**
+     * Reads the counts for the operator's webhooks from the API server's metrics, and skips those of other software.
+     */
     static FailedCalls parse(String metrics) {
         List<String> ours = metrics.lines()
                 .filter(line -> line.contains(".redis-maintenance.dev\""))

@@ -13,8 +13,8 @@ import java.util.Optional;
 final class HeldWebhook {
     static final String NAME = Chart.NAME + "-webhook-held";
     /**
-     * The operator writes the entry for a pod about a second after the first refusal. Until then, a failed call lets
-     * the pod stop.
+     * How long to wait after the first refused eviction until the pod is safe from a webhook outage. The operator needs
+     * about a second to add the pod to the configuration that fails closed.
      */
     static final Duration DELAY = Duration.ofSeconds(3);
 
@@ -26,7 +26,10 @@ final class HeldWebhook {
                 .get());
     }
 
-    /** Runs the manual's command that frees the pods without the operator. */
+    /**
+     * Runs the documented emergency command, which empties this configuration so that held pods can stop while the
+     * operator is down.
+     */
     static void empty() {
         Kube.typed("patch", "validatingwebhookconfiguration", NAME, "--type=merge", "-p", "{\"webhooks\":null}");
     }

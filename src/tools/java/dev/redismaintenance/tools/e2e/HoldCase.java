@@ -4,8 +4,8 @@ import java.util.Locale;
 import java.util.function.Consumer;
 
 /**
- * The situations from public reports that {@code E2E_HOLD_CASES} selects. {@code docs/reference/tools.md} describes
- * each.
+ * End-to-end cases, taken from public reports, that check when the operator holds a pod and how that hold ends.
+ * {@code E2E_HOLD_CASES} selects among them, and {@code docs/reference/tools.md} describes each.
  */
 @SuppressWarnings("ImmutableEnumChecker") // The steps have no state.
 enum HoldCase {

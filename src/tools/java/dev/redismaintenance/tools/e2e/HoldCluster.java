@@ -34,7 +34,7 @@ final class HoldCluster {
         this.name = name;
     }
 
-    /** Sets a value of the manifest for the StatefulSets that are created from now on. */
+    /** Sets a placeholder of the manifest template, for the StatefulSets that are applied from now on. */
     HoldCluster with(String place, String value) {
         values.put(place, value);
         return this;
@@ -94,7 +94,7 @@ final class HoldCluster {
                 .formatted(secret, name, password));
     }
 
-    /** Creates a StatefulSet, or applies the present values to it. */
+    /** Creates or updates a StatefulSet from the manifest template, with the placeholders set so far. */
     void apply(String set, int pods) {
         Map<String, String> all = new HashMap<>(values);
         all.putAll(Map.of("SET", set, "APP", name, "PODS", String.valueOf(pods)));

@@ -23,8 +23,8 @@ record HoldSteps(HoldCluster cluster, MaintenanceHistory history) {
     private static final int SMALL = 10;
 
     /**
-     * The update that cures the crashed servers reaches the crashed primary late. So a healthy primary has to be
-     * replaced while the cluster is down.
+     * A primary and its replica crash, and a rolling update brings the fix. The update reaches a healthy primary before
+     * the crashed one, so the operator must let that healthy primary restart although the cluster is down.
      */
     void cure() {
         cluster.create(0, SMALL);
@@ -36,7 +36,8 @@ record HoldSteps(HoldCluster cluster, MaintenanceHistory history) {
     }
 
     /**
-     * The cluster is protected only after the old Secret is deleted, so that the operator has never read that Secret.
+     * An update switches the pods to a renamed password Secret, and the old Secret is deleted. The operator must still
+     * hand over. It is switched on only after the deletion, so that it cannot have cached the old Secret.
      */
     void renamedSecret() {
         List.of("login-1", "login-2").forEach(secret -> cluster.secret(secret, "same"));
@@ -122,8 +123,8 @@ record HoldSteps(HoldCluster cluster, MaintenanceHistory history) {
     }
 
     /**
-     * Imitates a job that joins two new nodes during an update. The job gives one new node some slots of a shard whose
-     * roles the operator has not restored yet.
+     * Imitates a scale-up job that runs during a rolling update: it adds two nodes, and gives one of them some slots.
+     * These slots come from a shard that the operator has failed over and not yet restored.
      */
     void scaleUp() {
         cluster.create(3, SMALL);
@@ -151,8 +152,8 @@ record HoldSteps(HoldCluster cluster, MaintenanceHistory history) {
     }
 
     /**
-     * Updates one pod, the canary, to a newer version. A person then promotes the canary. Its replica still has the old
-     * version, and cannot load the full copy that the canary writes.
+     * Updates only one pod, the canary, to a newer Valkey, and promotes it by hand. Its replica has the old version,
+     * and cannot load the canary's data after a restart. The operator must name that cause.
      */
     void canary() {
         String canary = cluster.pod(5);
@@ -183,7 +184,10 @@ record HoldSteps(HoldCluster cluster, MaintenanceHistory history) {
         awaitNoMaintenance();
     }
 
-    /** The drain gives up on each attempt before the spare has its full copy. */
+    /**
+     * Imitates a tool that retries a drain with a timeout of ten seconds. Each attempt ends before the spare node that
+     * is to replace the primary has copied the data. The operator must keep one maintenance across all attempts.
+     */
     void shortAttempts() {
         cluster.with("OPTIONS", "--repl-diskless-sync-delay 25").apply(cluster.name, 4);
         List<Pod> pods = cluster.awaitPods(4);

@@ -36,8 +36,8 @@ final class Leftovers {
     }
 
     /**
-     * Pods, Nodes and the webhook's configuration may exist, but without marks of the operator. Any other object is a
-     * leftover itself.
+     * Describes what the operator has left on this object. For pods, Nodes and webhook configurations, that means the
+     * operator's marks, such as labels. Any other object should not exist at all.
      */
     static Stream<String> of(HasMetadata object) {
         String name = object.getKind() + " " + object.getMetadata().getName();
@@ -53,8 +53,8 @@ final class Leftovers {
                             object.getMetadata().getAnnotations())
                     .filter(Objects::nonNull)
                     .flatMap(entries -> entries.keySet().stream())
-                    // The label for a placement at risk is no leftover. It warns about where the scheduler has put the
-                    // pods, and stays for as long as the risk exists.
+                    // One label rightly outlasts a maintenance: the warning that the cluster would not survive the loss
+                    // of a worker. It stays for as long as the pods are placed that way.
                     .filter(key -> key.startsWith(PREFIX) && !key.equals(AtRiskLabel.NAME))
                     .map(key -> name + " has " + key);
         }

@@ -17,9 +17,9 @@ enum LoopCase {
     LOCAL_15(Optional.of(Variation.LOCAL_VOLUMES), 15),
     NONE_0(Optional.of(Variation.NO_VOLUMES), 0),
     NONE_15(Optional.of(Variation.NO_VOLUMES), 15),
-    /** The same drains without the operator. */
+    /** The same drains without the operator or a hook, for comparison. */
     CONTROL(Optional.empty(), 0),
-    /** The same drains with the best alternative. */
+    /** The same drains with a tuned preStop hook instead of the operator, for comparison. */
     TUNED_HOOK(Optional.empty(), 0);
 
     @SuppressWarnings("ImmutableEnumChecker") // An Optional of an enum is immutable.

@@ -13,8 +13,8 @@ record LoopReport(LoopCase loopCase, Runs<LoopResult> runs) {
     private static final int MOST_TIMES_THE_FIRST = 4;
 
     /**
-     * The first drain counts as at least this long. Later drains also wait for a replica's sync, for the budget and for
-     * the retries of kubectl, however fast the first drain was. Measured: 26 s after a first drain of 5 s.
+     * No drain may take more than four times as long as the first, or four times this value if that is more. After a
+     * fast first drain, later ones still wait for replicas to sync and for kubectl to retry (measured: 5 s, then 26 s).
      */
     private static final Duration LEAST_BASELINE = Duration.ofSeconds(8);
 
@@ -48,7 +48,10 @@ record LoopReport(LoopCase loopCase, Runs<LoopResult> runs) {
                 runs.whether(LoopResult::samePlaces));
     }
 
-    /** The cases without the operator are only measured, so they have no violations. */
+    /**
+     * Returns the requirements that the operator has missed. Cases without the operator run only for comparison, and
+     * are not checked.
+     */
     List<String> violations() {
         if (!loopCase.protection().annotated()) {
             return List.of();

@@ -20,7 +20,9 @@ import java.util.Optional;
  */
 record Maintenance(KubernetesClient client, String name, String node) {
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
-    /** A maintenance that is stalled for this long counts as refused. */
+    /**
+     * If a NodeMaintenance has {@code Stalled=True} for this long, the test stops waiting and reports it as refused.
+     */
     private static final Duration REFUSED_AFTER = Duration.ofSeconds(30);
 
     /** @param evictPods the value of {@code spec.evictPods}; empty omits the field */
@@ -91,7 +93,10 @@ record Maintenance(KubernetesClient client, String name, String node) {
         }
     }
 
-    /** An automatic maintenance may end by itself at any moment. */
+    /**
+     * Tells the operator not to restore the cluster. The NodeMaintenance can be gone already, because the operator
+     * deletes automatic ones by itself.
+     */
     private static void skipRestore(String name) {
         try {
             Kube.in(

@@ -53,7 +53,8 @@ final class MergedTable {
     }
 
     /**
-     * A table without the columns for the runs and the commit shows single runs of the commit that is named above it.
+     * Parses the rows of a table, and fills in two columns if they are missing: "runs" with 1, and the commit with the
+     * one in the line {@code origin}.
      */
     private static List<Map<String, String>> rows(String table, String origin) {
         return TableRows.in(table).stream()

@@ -8,11 +8,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The {@link RestraintCase}s in which a shard has only one copy left. The pod with that copy must stay, and the
- * operator may move its slots only if waiting cannot help.
+ * End-to-end cases in which the last copy of a shard is to be evicted. The operator must hold that pod, and should
+ * migrate its slots only if waiting for a replica cannot help.
  */
 final class MigrationSteps {
-    /** This is longer than the two minutes for which a primary waits for a broken replica. */
+    /**
+     * How long the test confirms that no slots move. It exceeds the two minutes after which the operator gives up on a
+     * broken replica and migrates its primary's slots.
+     */
     private static final Duration LONG_WAIT = Duration.ofSeconds(140);
 
     private final RestraintRun run;
@@ -69,7 +72,10 @@ final class MigrationSteps {
         cluster.requireNoMigration();
     }
 
-    /** The replica's server exits at each start, so a wait for the replica would never end. */
+    /**
+     * Drains a primary whose replica crashes at every start. Waiting for that replica would never end, so the operator
+     * has to migrate the slots.
+     */
     void deadReplica() {
         cluster.create();
         run.protect();
@@ -98,8 +104,8 @@ final class MigrationSteps {
     }
 
     /**
-     * A primary's worker gets a spot notice while the replica waits for a drained worker. The replica cannot return in
-     * time, so the slots have to move.
+     * A primary's spot instance is about to be terminated, while its replica is pending because its local volume is on
+     * a drained worker. The replica cannot return in time, so the operator has to migrate the slots.
      */
     void spotNoticeInDrain() {
         cluster.withLocalVolumes().create();
@@ -133,7 +139,9 @@ final class MigrationSteps {
         awaitAllKeys();
     }
 
-    /** A server that starts or crashes cannot be asked, so the count is repeated. */
+    /**
+     * Waits until the cluster has all its keys. Counting is retried, because it fails while a server starts or crashes.
+     */
     private void awaitAllKeys() {
         Polling.untilNothing("all keys", RestraintRun.AT_ONCE, () -> {
             cluster.requireAllKeys();

@@ -7,7 +7,7 @@ import java.util.Optional;
 /**
  * Freezes or kills the process of one operator pod, which Kubernetes notices only by its probes.
  *
- * @param power the program of {@code E2E_POWER}
+ * @param power the script that sends signals to containers on a worker; {@code E2E_POWER} names it
  */
 record OperatorFaults(OperatorPods operator, Optional<String> power) {
 

@@ -17,8 +17,8 @@ sealed interface OutputRule {
     String OMISSION = "...";
 
     /**
-     * The parts of a line that may differ between runs. A count of zero acknowledged writes does not match, because a
-     * client that has written nothing proves nothing.
+     * Matches the parts of a command's output that differ between runs, such as times and IDs, so that the comparison
+     * ignores them. "acknowledged 0" is not ignored, because it means that the client has written nothing.
      */
     Pattern VARYING = Pattern.compile(String.join(
             "|",
@@ -48,7 +48,7 @@ sealed interface OutputRule {
     /** The page shows every line. */
     record Whole() implements OutputRule {}
 
-    /** The page shows every line, and all blocks with this rule print exactly the same in one run. */
+    /** The page shows the whole output, and all commands with this rule must print exactly the same within one run. */
     record Unchanged() implements OutputRule {}
 
     /** The page shows the first line with each of these texts, because the other lines are many or depend on timing. */

@@ -20,8 +20,8 @@ import redis.clients.jedis.Jedis;
  */
 final class OwnerSteps {
     /**
-     * The nodes refuse a forgotten node ID for a minute ({@code CLUSTER_BLACKLIST_TTL}). The test waits for longer,
-     * because a removed node could wrongly rejoin only after that minute.
+     * How long the test watches that a removed node stays out of the cluster. The servers ban a forgotten node for a
+     * minute ({@code CLUSTER_BLACKLIST_TTL}), so a wrong rejoin would show only after that.
      */
     private static final Duration FORGOTTEN = Duration.ofSeconds(80);
 
@@ -166,7 +166,10 @@ final class OwnerSteps {
         require(new DirectCluster(pods).settled().equals(before), "the restore has changed roles or slots");
     }
 
-    /** Returns the snapshots and the maintenances as a backup tool restores them: without UIDs, owners and status. */
+    /**
+     * Returns the NodeMaintenances, and the ConfigMaps in which the operator has recorded the original roles, as a
+     * backup tool restores them: without UIDs, owners and status.
+     */
     private List<HasMetadata> backup() {
         List<NodeMaintenance> maintenances = run.maintenances();
         require(maintenances.size() > 1, "the drain has no maintenances of pods to back up");

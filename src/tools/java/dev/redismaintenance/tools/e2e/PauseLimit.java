@@ -3,9 +3,9 @@ package dev.redismaintenance.tools.e2e;
 import java.time.Duration;
 import java.util.Optional;
 
-/** The pause of writes from which a benchmark counts the operator as having become worse. */
+/** Fails a benchmark if the operator's median pause of writes exceeds a fixed limit. */
 final class PauseLimit {
-    /** The longest pause of the operator on the page about drains is 295 ms. */
+    /** Leaves some room above 295 ms, the operator's longest pause in {@code docs/benchmarks/drain.md}. */
     static final Duration LIMIT = Duration.ofMillis(400);
 
     private PauseLimit() {}

@@ -1,6 +1,9 @@
 package dev.redismaintenance.tools.e2e;
 
-/** The Lease by which a person keeps the operator from changing anything in the servers' namespace. */
+/**
+ * Holds the Kubernetes Lease {@code redis-maintenance} as an administrator would. That Lease is a lock: while someone
+ * else holds it, the operator changes no server in the namespace.
+ */
 final class PersonalLease {
     private PersonalLease() {}
 

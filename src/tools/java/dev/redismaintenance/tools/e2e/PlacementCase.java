@@ -27,7 +27,10 @@ enum PlacementCase {
         return layout;
     }
 
-    /** Returns the time after the case's last event by which all clusters have to be resilient. */
+    /**
+     * Returns how long the operator has, after the case's last disruption, to make every cluster able to survive the
+     * loss of any one worker.
+     */
     Duration limit() {
         return Duration.ofSeconds(seconds);
     }

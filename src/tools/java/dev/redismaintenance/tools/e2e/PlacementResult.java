@@ -9,8 +9,9 @@ import java.util.stream.Stream;
 /**
  * The result of one {@link PlacementCase}.
  *
- * @param took the time from the last event until both the servers and the verdicts showed all clusters as resilient
- * @param steps the messages of the events of the repair
+ * @param took the time from the last disruption until every cluster could survive the loss of a worker, according to
+ *     both the servers and the operator
+ * @param steps the messages of the Kubernetes events in which the operator reported its repair
  */
 record PlacementResult(PlacementCase of, Duration took, List<String> steps, Told client) {
     /**

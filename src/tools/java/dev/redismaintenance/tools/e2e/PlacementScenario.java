@@ -165,8 +165,8 @@ record PlacementScenario(KubernetesClient client, Options options, PlacementCase
     }
 
     /**
-     * Waits until the operator has sent the first replica of a swap to its new shard. A swap that begins with the move
-     * {@code earlier} does not count.
+     * Waits until the operator is halfway through exchanging two replicas between their shards: the first has been
+     * reassigned, and the second has not. An exchange whose first move is {@code earlier} is ignored.
      */
     private RepairRecord.Change awaitSwap(Optional<RepairRecord.Move> earlier) {
         AtomicReference<Optional<RepairRecord.Change>> found = new AtomicReference<>();

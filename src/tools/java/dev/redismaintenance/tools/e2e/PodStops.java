@@ -10,8 +10,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Finds the pods that have stopped while they were held. A pod counts as held if it was running, had no release, and
- * was not evicted by the operator itself.
+ * Detects pods that stopped without the operator's consent. It reports a running pod that stops without the label
+ * {@code drainable=true}, unless the operator evicted it or the test has announced the stop.
  */
 final class PodStops implements ResourceEventHandler<Pod> {
     private static final String EVICTED = "redis-maintenance.dev/evicted";
@@ -20,21 +20,27 @@ final class PodStops implements ResourceEventHandler<Pod> {
     private final Set<String> expected = ConcurrentHashMap.newKeySet();
     private final Set<String> evictionNotes = ConcurrentHashMap.newKeySet();
 
-    /** A maintenance names the UID of a pod in an annotation before it evicts that pod. */
+    /**
+     * Remembers the pods that the operator evicts itself. It writes their UIDs into an annotation of the
+     * NodeMaintenance before each eviction.
+     */
     void noteEvictionsOf(HasMetadata maintenance) {
         Optional.ofNullable(maintenance.getMetadata().getAnnotations())
                 .map(all -> all.get(EVICTED))
                 .ifPresent(evictionNotes::add);
     }
 
-    /** The test is about to stop this pod in a way that needs no release. */
+    /**
+     * Announces that the test will stop this pod in a way that the operator never refuses, such as a deletion, so that
+     * the stop is not reported.
+     */
     void expect(Pod pod) {
         expected.add(pod.getMetadata().getUid());
     }
 
     /**
-     * Returns the held pods that have stopped. The operator's own evictions are filtered out only now, because pods and
-     * maintenances have separate watches, whose events arrive in any order.
+     * Describes each pod that stopped without the operator's consent. The operator's own evictions are filtered out
+     * only here, because the watch event that announces an eviction can arrive after the pod has stopped.
      */
     List<String> whileHeld() {
         return unreleasedByUid.entrySet().stream()

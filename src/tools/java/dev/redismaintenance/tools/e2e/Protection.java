@@ -29,7 +29,10 @@ enum Protection {
         return this == TUNED_SIGTERM || this == TUNED_HOOK;
     }
 
-    /** Whether the StatefulSet has the annotation. The operator runs in every case, and ignores other clusters. */
+    /**
+     * Returns whether the StatefulSet gets the annotation that switches the operator on. The operator is installed in
+     * every case, but ignores clusters without it.
+     */
     boolean annotated() {
         return this == WEBHOOK || this == HOOK_AND_WEBHOOK;
     }

@@ -17,7 +17,10 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Produces each way in which protection fails, checks the verdict, and then applies the fix that the verdict names. */
+/**
+ * Breaks the operator's protection of a cluster in several ways. Each time, it checks that the ProtectedCluster reports
+ * the cause, and then does what the report recommends.
+ */
 final class ProtectionScenario {
     private static final Duration FIRST_VERDICT = Duration.ofSeconds(15);
     private static final Duration LATER = Duration.ofMinutes(2);
@@ -197,8 +200,8 @@ final class ProtectionScenario {
     }
 
     /**
-     * Deletes the webhook's configuration while an update is held. By then, the StatefulSet controller waits for over a
-     * minute between its attempts, so the update continues in time only if the operator wakes the controller.
+     * Deletes the webhook's configuration while the webhook blocks a rolling update. The update must continue soon, so
+     * the operator has to wake the StatefulSet controller, whose back-off has grown to over a minute.
      */
     private void removedWebhook() {
         Kube.in(

@@ -11,11 +11,14 @@ import java.util.function.Consumer;
 @SuppressWarnings("ImmutableEnumChecker") // The steps have no state.
 enum ReleaseCase {
     /**
-     * This case runs first, because it installs an earlier version. Its upgrade then leaves the present version
-     * installed for the other cases.
+     * Upgrades the operator during a drain. This case runs first, because it starts with an earlier version, and leaves
+     * the present version installed for the other cases.
      */
     UPGRADE(run -> new StaleReleaseSteps(run).upgrade()),
-    /** This case needs version 0.2.0 as the earlier one. */
+    /**
+     * Upgrades from operator version 0.2.0, which could record a pod's original role twice. It needs exactly that
+     * version as the earlier one.
+     */
     UPGRADE_TWO_SNAPSHOTS(run -> new StaleReleaseSteps(run).upgradeWithTwoSnapshots()),
     FAILED_SAVE(run -> new EvidenceSteps(run).failedSave()),
     TERMINATING_PRIMARY(run -> new EvidenceSteps(run).terminatingPrimary()),
@@ -35,7 +38,10 @@ enum ReleaseCase {
         this.steps = steps;
     }
 
-    /** The case with the bursts does not run by default, because it takes as long as all other cases together. */
+    /**
+     * Returns the cases that run by default. BURSTS takes as long as all others together, and UPGRADE_TWO_SNAPSHOTS
+     * needs a particular earlier version.
+     */
     static ReleaseCase[] byDefault() {
         return EnumSet.complementOf(EnumSet.of(BURSTS, UPGRADE_TWO_SNAPSHOTS)).toArray(ReleaseCase[]::new);
     }
@@ -45,8 +51,8 @@ enum ReleaseCase {
     }
 
     /**
-     * Whether the case can run beside other cases. The remaining cases cordon a worker, take the namespace's Lease, or
-     * disturb the operator.
+     * Returns whether the case can run in parallel with others. The remaining cases affect all clusters: they cordon a
+     * worker, lock the operator out of the namespace, or disturb its pods.
      */
     boolean touchesOnlyItsCluster() {
         return this == FAILED_SAVE || this == TERMINATING_PRIMARY || this == WRONG_PORT;

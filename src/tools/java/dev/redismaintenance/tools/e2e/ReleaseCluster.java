@@ -38,7 +38,7 @@ final class ReleaseCluster {
         this.servers = new ServerPods(client, name, PODS, "valkey", "");
     }
 
-    /** Sets a value of the manifest, before {@link #create}. */
+    /** Sets a placeholder of the manifest template. Call it before {@link #create}. */
     ReleaseCluster with(String place, String value) {
         values.put(place, value);
         return this;
@@ -122,7 +122,10 @@ final class ReleaseCluster {
         Kube.typed("--namespace", Kube.NAMESPACE, "exec", pod, "-c", "server", "--", "sh", "-c", command);
     }
 
-    /** The addresses are read again for each attempt, because the operator may still move a pod. */
+    /**
+     * Waits until the cluster is healthy. Each attempt reads the pods' addresses again, because a pod can still be
+     * replaced meanwhile.
+     */
     void awaitHealthy() {
         awaitContainers();
         Polling.untilNothing(

@@ -34,7 +34,10 @@ record ReleaseRun(
         finish();
     }
 
-    /** Fails unless the cluster becomes healthy, without a maintenance or a release, and has all its keys. */
+    /**
+     * Fails unless the cluster becomes healthy and has all its keys, with no NodeMaintenance left and no pod still
+     * marked as safe to stop.
+     */
     void finish() {
         cluster.awaitHealthy();
         Polling.untilNothing("the end of all maintenances", TIMEOUT, () -> history.remaining(cluster.name));

@@ -17,8 +17,8 @@ import java.util.stream.Collectors;
  */
 record ReleaseScenario(KubernetesClient client, Options options, Installation installation) {
     /**
-     * The values of the chart. They shorten the lifetime of an eviction request, because some cases cancel a drain and
-     * wait until its request has expired.
+     * The Helm values for the operator. Some cases cancel a drain and wait until the operator gives up on the eviction,
+     * so that wait is shortened to 45 seconds.
      */
     static final String VALUES = """
             automatic: { enabled: true, webhook: { enabled: true, requestSeconds: 45 } }

@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.Optional;
 import redis.clients.jedis.args.ClientPauseMode;
 
-/** The {@link RestraintCase}s in which a pod must be treated the same, whichever NodeMaintenance exists for it. */
+/**
+ * End-to-end cases with unusual pods, such as a pod that has not joined the cluster. The operator must treat such a pod
+ * the same, whichever kind of NodeMaintenance covers it.
+ */
 final class RequestSteps {
 
     private static final Duration SILENCE = Duration.ofSeconds(25);

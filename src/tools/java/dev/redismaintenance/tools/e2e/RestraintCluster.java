@@ -59,7 +59,7 @@ final class RestraintCluster {
         withClaims("");
     }
 
-    /** Sets a value of the manifest, before {@link #apply}. */
+    /** Sets a placeholder of the manifest template. Call it before {@link #apply}. */
     RestraintCluster with(String place, String value) {
         values.put(place, value);
         return this;
@@ -122,7 +122,7 @@ final class RestraintCluster {
                 .with("OPTIONS", HoldCluster.TLS_OPTIONS);
     }
 
-    /** Creates the StatefulSet, or applies the present values to it. */
+    /** Creates or updates the StatefulSet from the manifest template, with the placeholders set so far. */
     void apply(int pods) {
         count = pods;
         Kube.apply(Manifest.of("restraint", with("NAME", name).with("PODS", String.valueOf(pods)).values));

@@ -22,14 +22,14 @@ import java.util.stream.Stream;
 record RestraintRun(KubernetesClient client, MaintenanceHistory history, RestraintCluster cluster) {
     static final Duration TIMEOUT = Duration.ofMinutes(3);
     /**
-     * The time in which the operator must act if it has no reason to wait. This time is long enough for a busy machine,
-     * and shorter than each of the operator's waits for a server.
+     * The timeout for what the operator should do at once. It suffices on a busy machine, but is shorter than the
+     * operator's own waits for a server, so a needless wait fails the test.
      */
     static final Duration AT_ONCE = Duration.ofSeconds(60);
 
     static final String SNAPSHOT = "redis-maintenance.dev/snapshot";
 
-    /** Annotates the StatefulSet, and waits for the first verdict. */
+    /** Switches the operator on for the cluster, and waits until it has reported the condition {@code Protected}. */
     void protect() {
         Kube.typed(
                 "--namespace",

@@ -22,13 +22,16 @@ record RollingResult(
         return before.placement().equals(after.placement());
     }
 
-    /** The operator may choose other roles after pods have moved, so that the cluster can still lose any worker. */
+    /**
+     * Returns whether changed roles are acceptable: a pod has ended on another worker, and the new roles let the
+     * cluster survive the loss of any one worker.
+     */
     private boolean rolesChosen() {
         return after.survivesAnyMachine()
                 && after.backFrom(before) < after.machines().size();
     }
 
-    /** A drain without the operator is only measured, so it always passes. */
+    /** Returns whether the run has passed. A drain without the operator runs only for comparison, and always passes. */
     boolean good() {
         return trial.way() == Way.PLAIN_DRAIN
                 || (turns.stream()

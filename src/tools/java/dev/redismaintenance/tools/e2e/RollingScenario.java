@@ -128,7 +128,7 @@ final class RollingScenario {
         List.of("stop", "start", "ready").forEach(command -> Cli.quiet(power, command, machine));
     }
 
-    /** Returns {@code Always} if the installed CRD has the field. */
+    /** Returns the value for {@code spec.evictPods}: {@code Always}, or empty if the installed CRD lacks that field. */
     private Optional<String> evictPods() {
         boolean known = client.apiextensions()
                 .v1()

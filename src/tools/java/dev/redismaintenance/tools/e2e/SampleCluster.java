@@ -30,8 +30,8 @@ final class SampleCluster {
     static final String LAST_POD = "cache-5";
     private static final String HOOK = "prestop";
     /**
-     * The tuned readiness probe. It also checks the cluster's state, because a restarted primary calls itself a primary
-     * until it hears of its successor. Until then, its cluster state is not ok.
+     * A readiness probe that passes only for a primary or a replica in sync. It also requires {@code cluster_state:ok},
+     * because a restarted former primary reports {@code role:master} until it learns of the failover.
      */
     private static final String READY_WHEN_IN_SYNC = """
             valkey-cli cluster info | grep -q -e cluster_state:ok -e cluster_slots_assigned:0
@@ -122,8 +122,8 @@ final class SampleCluster {
     }
 
     /**
-     * Returns the arguments of kubectl that resize the pod. Each restart gets a new CPU request, so that the patch
-     * always changes the pod.
+     * Returns the kubectl arguments for an in-place resize of the pod. The CPU request depends on the pod's restart
+     * count, so that a repeated resize still changes the pod.
      */
     String[] resize(String pod) {
         String patch =

@@ -7,8 +7,9 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * The cases that {@code E2E_SCALE_CASES} selects. A case consists of some trials, and of ratios between their times. A
- * trial that several cases need is measured only once for all of them.
+ * The benchmarks of large setups that {@code E2E_SCALE_CASES} selects. Each compares the times of some
+ * {@link ScaleTrial}s, such as a drain with the operator and with a preStop hook. Cases share the trials they both
+ * need.
  */
 enum ScaleCase {
     SAMPLE,
@@ -40,7 +41,7 @@ enum ScaleCase {
         }
     }
 
-    /** Returns the trials of the operator that this case is about. The other trials of the case are only references. */
+    /** Returns the measurements whose results this case checks. Its other measurements are only baselines for them. */
     List<ScaleTrial> judged() {
         return switch (this) {
             case SAMPLE -> List.of(ScaleTrial.SAMPLE_DRAIN);

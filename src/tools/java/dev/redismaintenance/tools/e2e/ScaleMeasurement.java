@@ -15,7 +15,11 @@ record ScaleMeasurement(Options options, ScaleServers servers, ScaleTrial trial,
 
     private static final Duration RESTART_TIMEOUT_PER_POD = Duration.ofSeconds(30);
 
-    /** @param allWorkers the workers that the client avoids */
+    /**
+     * Runs the drains or restarts under client traffic, and times them.
+     *
+     * @param allWorkers the workers on which the client's pod must not run
+     */
     ScaleResult.Measured run(ScaleServers.State before, List<String> allWorkers) {
         servers.protect(trial);
         int operations = OPERATIONS_PER_SHARD * trial.layout().podsPerCluster() / 2;
@@ -26,8 +30,8 @@ record ScaleMeasurement(Options options, ScaleServers servers, ScaleTrial trial,
             Duration took = timed(trial.restarts() ? this::restart : this::drain);
             Cli.say("# took %s", Table.text(took));
             if (!trial.restarts()) {
-                // Waits until the evicted pods are in sync on other workers, so that the return begins in the same
-                // state in all layouts.
+                // Waits until the evicted pods are in sync on other workers, so that the time after the uncordon is
+                // measured from the same state in every trial.
                 servers.settled();
             }
             Duration back = timed(() -> {

@@ -47,7 +47,7 @@ record ScaleReport(ScaleCase scaleCase, Map<ScaleTrial, List<ScaleResult>> resul
         return found.stream().map(text -> scaleCase.text() + ": " + text).toList();
     }
 
-    /** The warm-up gets a row only if something went wrong in it. */
+    /** Returns the report as Markdown. The operator's warm-up run is shown only if something went wrong in it. */
     String text() {
         Stream<ScaleTrial> shown = ran().filter(
                         trial -> trial != ScaleTrial.WARM_UP || !faults(trial).isEmpty());
@@ -82,7 +82,10 @@ record ScaleReport(ScaleCase scaleCase, Map<ScaleTrial, List<ScaleResult>> resul
                 .map(value -> Table.cells(ratio.text(), Text.of("%.1f", value), Text.of("%.1f", ratio.limit())));
     }
 
-    /** A loss or a wrong role counts in any run. Only the pause is judged by its median. */
+    /**
+     * Returns what went wrong in the runs of a trial. Lost data or unrestored roles fail it even in a single run, but a
+     * long pause of writes fails it only if the median is too long.
+     */
     private List<String> faults(ScaleTrial trial) {
         Runs<ScaleResult.Measured> runs = runs(results.get(trial));
         List<String> found = new ArrayList<>();

@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * One measurement of the story {@code scale}. The trials of a layout run in this order. The hook comes last, because it
- * restores no roles, so the next trial needs new servers.
+ * One drain or rolling restart that {@code E2E_STORIES=scale} times. Trials on the same servers run in this order.
+ * Those with the preStop hook come last, because the hook does not restore the roles for a later trial.
  */
 @SuppressWarnings("ImmutableEnumChecker") // The lists are immutable.
 enum ScaleTrial {
@@ -20,7 +20,8 @@ enum ScaleTrial {
     LARGE_RESTART("30 pods, restart", ScaleLayout.LARGE, Protection.WEBHOOK),
     LARGE_HOOK("30 pods, drain", ScaleLayout.LARGE, Protection.HOOK, 0),
     ONE_WORKER("one of six workers", ScaleLayout.SIX_WORKERS, Protection.WEBHOOK, 0),
-    // Only neighbouring workers have a common shard, because each replica runs on the worker after its primary's.
+    // The replicas of the primaries on worker n run on worker n + 1. So workers 0 and 1 share a shard, and workers 0
+    // and 3 do not.
     TWO_WORKERS("two workers without a common shard", ScaleLayout.SIX_WORKERS, Protection.WEBHOOK, 0, 3),
     COMMON_SHARD("two workers with a common shard", ScaleLayout.SIX_WORKERS, Protection.WEBHOOK, 0, 1),
     TWO_WORKERS_HOOK("two workers without a common shard", ScaleLayout.SIX_WORKERS, Protection.HOOK, 0, 3);
@@ -41,8 +42,8 @@ enum ScaleTrial {
     }
 
     /**
-     * Returns the order in which the trials run. The warm-up runs once. All rounds of one layout follow each other, so
-     * that the operator and the hook take turns, and additional workers start only for the last layout.
+     * Returns the order in which the trials run: one warm-up, and then all rounds for one set of servers before the
+     * next set. The operator and the preStop hook thus alternate, and extra workers are needed only at the end.
      */
     static List<ScaleTrial> schedule(List<ScaleTrial> trials, int rounds) {
         List<ScaleTrial> order =
@@ -60,7 +61,7 @@ enum ScaleTrial {
         return order;
     }
 
-    /** Returns the trial of the hook on the same servers. */
+    /** Returns the trial for comparison: a drain of the same servers with a preStop hook instead of the operator. */
     ScaleTrial hook() {
         return switch (layout) {
             case SAMPLE -> SAMPLE_HOOK;

@@ -20,7 +20,7 @@ enum ScenarioKind {
     LOOP,
     /** Measures the operator's CPU time and requests in each {@link CostCase}. */
     COST,
-    /** Runs each {@link HoldCase}: what the webhook holds, and how that ends. */
+    /** Runs each {@link HoldCase}, which checks when the webhook refuses to stop a pod, and what ends the refusal. */
     HOLDS,
     /** Runs each {@link ReleaseCase}: a pod stops only when its cluster can do without it. */
     RELEASES,
@@ -32,11 +32,11 @@ enum ScenarioKind {
     PLACEMENT,
     /** Runs random events in a {@link SoakScenario}. */
     SOAK,
-    /** Checks the verdicts of ProtectedClusters in a {@link ProtectionScenario}. */
+    /** Checks that a ProtectedCluster reports why its cluster is not protected; see {@link ProtectionScenario}. */
     PROTECTION,
     /** Runs the commands of the quickstart in a {@link TutorialScenario}. */
     QUICKSTART,
-    /** Runs the quickstart too, and the commands of the page about spare nodes before its clean-up. */
+    /** Runs the commands of the quickstart, with those of {@code docs/spare-node.md} inserted before the clean-up. */
     SPARE_NODE;
 
     boolean tutorial() {

@@ -34,8 +34,8 @@ record Shard(String primary, String replica) {
     }
 
     /**
-     * Returns the shards as {@link #ring} does. The first shard's primary is the last of these pods, which an update
-     * stops first.
+     * Pairs the pods into shards as {@link #ring} does, but makes the last pod the primary of the first shard. A
+     * rolling update stops that pod first.
      */
     static List<Shard> ringFromLast(List<Pod> pods) {
         String last = pods.get(pods.size() - 1).getMetadata().getName();

@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
  */
 record SickResult(SickTrial trial, boolean drained, String course, boolean restored, Told client) {
 
-    /** A drain without the operator is only measured, so it always passes. */
+    /** Returns whether the run has passed. A drain without the operator runs only for comparison, and always passes. */
     boolean good() {
         return trial.way() == Way.PLAIN_DRAIN || (drained && restored && client.lost() == 0 && client.stale() == 0);
     }

@@ -21,7 +21,7 @@ record SickTrial(Fault fault, Way way) {
         }
     }
 
-    /** Returns the selected trials. A worker can lose its power only if a program for that is configured. */
+    /** Returns the selected trials. Those that power a worker off need the script that {@code E2E_POWER} names. */
     static List<SickTrial> all(Options options) {
         return Stream.of(Fault.values())
                 .filter(fault -> options.stories().contains(ScenarioKind.SICK))

@@ -7,7 +7,8 @@ import java.util.Optional;
 import java.util.Random;
 
 /**
- * One event of {@code make soak}. The seed alone determines it, whatever the cluster does.
+ * One random disruption in {@code make soak}, such as a drain or a killed operator pod. It depends only on the seed, so
+ * a run can be repeated.
  *
  * @param target the index of a worker, or else the ordinal of a server's pod
  * @param other the ordinal of the second pod to evict, if the target is alone in its shard at that moment
@@ -36,8 +37,8 @@ record SoakEvent(Kind kind, int target, int other, int operatorPod, Duration tim
     }
 
     /**
-     * The sequence cordons at most one worker at a time. The cluster cannot do without two of its three workers, so the
-     * operator would rightly hold a second drain forever.
+     * Returns the random disruptions of a seed. At most one of the three workers is cordoned at a time, because the
+     * cluster cannot do without two, and the operator would rightly block a second drain forever.
      */
     static List<SoakEvent> sequence(long seed, int count) {
         // The seed is scrambled first, because the first numbers of Random are alike for small seeds such as 1, 2 and

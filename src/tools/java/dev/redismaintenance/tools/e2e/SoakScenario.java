@@ -84,8 +84,8 @@ final class SoakScenario {
             SoakEvent event = events.get(i);
             time((i + 1) + ": " + event.text(workers), () -> steps.run(event));
         }
-        // The test lifts only the cordon of the last drain, so that any other cordon counts as left behind by the
-        // operator.
+        // The test uncordons only the worker that its own last drain has cordoned. The final check then finds any
+        // cordon that the operator has left behind.
         events.stream()
                 .filter(event -> event.kind().cordons() || event.kind() == SoakEvent.Kind.UNCORDON)
                 .reduce((earlier, later) -> later)

@@ -20,8 +20,8 @@ import redis.clients.jedis.exceptions.JedisConnectionException;
 record SoakSteps(
         SampleCluster cluster, Evictions evictions, OperatorFaults faults, PodStops stops, List<String> workers) {
     /**
-     * An event fails only if it never ends. This timeout is longer than the six minutes for which the maintenance of a
-     * cancelled drain can last.
+     * The timeout of one disruption, meant only to catch a hang. It exceeds the six minutes after which the operator
+     * ends the maintenance of a cancelled drain.
      */
     static final Duration TIMEOUT = Duration.ofMinutes(10);
 
@@ -43,9 +43,8 @@ record SoakSteps(
     }
 
     /**
-     * Waits until each shard has two copies, and returns the name of the pod to stop. The operator never refuses a
-     * deletion or a resize, so the test must not stop a last copy that way. Earlier maintenances may still be under
-     * way.
+     * Waits until every shard has a replica in sync, and returns the name of the pod to delete or resize. The operator
+     * never refuses these two requests, so stopping a shard's last copy would lose data by the test's own fault.
      */
     private String besideCopy(int ordinal) {
         servers().awaitContainers();
@@ -91,13 +90,14 @@ record SoakSteps(
     }
 
     /**
-     * Causes the fault while a pod is held. The test evicts both pods of a shard, because the operator holds the second
-     * pod until the first is back. A single pod would be released within seconds.
+     * Runs {@code fault}, such as killing an operator pod, while the webhook refuses an eviction. To get a lasting
+     * refusal, the test evicts both pods of a shard: the operator holds the second until the first is back.
      */
     private void duringHold(SoakEvent event, Consumer<List<Pod>> fault) {
         Installation.awaitReady();
         List<Pod> held = List.of();
-        // A pod that an earlier event has released is evicted at once. The next attempt then tries its successor.
+        // An earlier disruption can have left the pods marked as safe to stop, so that no eviction is refused. The next
+        // attempt then evicts the pods that replace them.
         for (int attempt = 0; attempt < 3 && held.isEmpty(); attempt++) {
             Pod first = running(event.target());
             List<Pod> pods = List.of(first, sameShard(first).orElseGet(() -> running(event.other())));
@@ -108,8 +108,8 @@ record SoakSteps(
         require(!held.isEmpty(), "no eviction was refused");
         Polling.pause(HeldWebhook.DELAY);
         fault.accept(held);
-        // Pods that have been replaced are skipped. Their eviction would fail, and would still use up the budget for
-        // two minutes (status.disruptedPods).
+        // Skips the pods that have been replaced meanwhile. Their eviction would fail, but the PodDisruptionBudget
+        // would still count it for two minutes (status.disruptedPods) and block other evictions.
         Set<String> running = servers().pods().stream()
                 .filter(PodStops::running)
                 .map(pod -> pod.getMetadata().getUid())

@@ -27,8 +27,8 @@ record StaleReleaseSteps(ReleaseRun run) {
     }
 
     /**
-     * The earlier version releases a primary in each of two clusters. One drain continues, and the other primary gets
-     * its role back.
+     * Upgrades the operator after the earlier version has handed over a primary in each of two clusters, and has marked
+     * both pods as safe to stop. The first pod must be drained. The second is promoted again, and must be held.
      */
     void upgrade() {
         ReleaseCluster drained = run.cluster();
@@ -54,7 +54,10 @@ record StaleReleaseSteps(ReleaseRun run) {
         }
     }
 
-    /** The earlier version takes a second snapshot when a pod that a drain has moved is evicted again. */
+    /**
+     * The earlier operator version records a pod's original role a second time if the pod is evicted again after a
+     * drain. After the upgrade, the operator must keep only one record, and restore the role.
+     */
     void upgradeWithTwoSnapshots() {
         ReleaseCluster cluster = run.cluster();
         cluster.create();
@@ -109,8 +112,8 @@ record StaleReleaseSteps(ReleaseRun run) {
     }
 
     /**
-     * Cordons the worker and sends a single eviction. To the operator, this is a drain that was cancelled before its
-     * second attempt.
+     * Sends one eviction of the primary, and waits until the operator has handed over and marked the pod as safe to
+     * stop. On a cordoned worker, this looks like a drain that was cancelled after its first attempt.
      */
     private void cancelDrainAfterHandover(ReleaseCluster cluster) {
         require(run.evictions().askAndShow(cluster.pod(cluster.primary())).stays(), "the primary was evicted at once");
@@ -125,8 +128,8 @@ record StaleReleaseSteps(ReleaseRun run) {
     }
 
     /**
-     * Evicts the primary right after the failover, before any periodic check of the operator can have noticed the new
-     * role.
+     * Promotes a pod that is still marked as safe to stop, and evicts it before a periodic check can notice the new
+     * role. The webhook must refuse, and the operator must remove the mark.
      */
     private void failBackAndEvict(ReleaseCluster cluster, String primary) {
         Evictions evictions = run.evictions();

@@ -17,7 +17,11 @@ record StopResult(StopCase stop, List<Run> runs) {
             |---|---|---|---|---|---|---|---|
             """;
 
-    /** @param effect empty if the case ends the cluster */
+    /**
+     * One run of the case.
+     *
+     * @param effect what the client noticed; empty if the case destroys the cluster
+     */
     record Run(StopSteps.Outcome outcome, Optional<Effect> effect) {}
 
     /**

@@ -17,9 +17,10 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 
 /**
- * What each {@link StopCase} does. A step throws if Kubernetes does not behave as the case requires.
+ * Carries out each {@link StopCase}, such as a deletion or a scale-down. A step throws if Kubernetes does not behave as
+ * the case requires.
  *
- * @param power the program of {@code E2E_POWER}
+ * @param power the script that sends signals to containers on a worker; {@code E2E_POWER} names it
  */
 record StopSteps(
         KubernetesClient client,
@@ -56,7 +57,10 @@ record StopSteps(
         return outcome;
     }
 
-    /** First drains the primary of the last pod's shard, so that the pod which the scale-down removes is a primary. */
+    /**
+     * Tests a scale-down that removes a primary. The last pod starts as a replica, so the test first drains its
+     * primary's worker, which makes the operator promote it.
+     */
     Outcome scaleDownAfterDrain() {
         String worker =
                 pod(cluster.primaryOf(SampleCluster.LAST_POD)).get().getSpec().getNodeName();
@@ -106,7 +110,7 @@ record StopSteps(
     private record ReleaseTime(CompletableFuture<Instant> released) implements ResourceEventHandler<Pod> {
         @Override
         public void onAdd(Pod pod) {
-            // The pod has no release yet.
+            // A new pod is not yet marked as safe to stop.
         }
 
         @Override
@@ -118,7 +122,7 @@ record StopSteps(
 
         @Override
         public void onDelete(Pod pod, boolean finalStateUnknown) {
-            // The pod is released before it is deleted, so onUpdate has already seen the release.
+            // The operator marks the pod as safe to stop before it is deleted, so onUpdate has seen that already.
         }
     }
 
@@ -146,8 +150,8 @@ record StopSteps(
             }));
         } finally {
             kubectl("delete", "pod/preemptor", "priorityclass/redis-maintenance-e2e", "--ignore-not-found");
-            // The victim's successor is deleted too. It would otherwise stay pending for minutes after the preemptor
-            // and its anti-affinity are gone (measured with Kubernetes 1.34).
+            // Also deletes the pod that replaced the preempted one. It would otherwise stay pending for minutes after
+            // the preempting pod and its anti-affinity are gone (measured with Kubernetes 1.34).
             kubectl("delete", "pod", victim, "--ignore-not-found");
         }
     }

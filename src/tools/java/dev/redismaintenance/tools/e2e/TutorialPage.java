@@ -33,8 +33,8 @@ record TutorialPage(Path file, String text) {
     }
 
     /**
-     * Returns the blocks of this page, with the blocks of the next page inserted before the last block, which cleans
-     * up.
+     * Returns this page's command blocks, with those of {@code next} inserted before the last one. The last block
+     * deletes the cluster, which the next page still needs.
      */
     List<CommandBlock> blocksContinuedBy(TutorialPage next) {
         List<CommandBlock> blocks = new ArrayList<>(blocks());

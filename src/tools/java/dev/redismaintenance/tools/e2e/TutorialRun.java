@@ -84,8 +84,8 @@ record TutorialRun(Map<CommandBlock, List<String>> printed, Optional<String> sto
     }
 
     /**
-     * Returns the blocks that writing the page again cannot correct, because their excerpt names a text that the
-     * commands no longer print.
+     * Returns the mismatches that remain even after the page is updated with the new output. They occur where the page
+     * asks for the line with a certain text, and the commands no longer print that text.
      */
     List<String> differencesAfterWriting() {
         return printed.keySet().stream()

@@ -22,8 +22,8 @@ final class TutorialScenario {
     private TutorialScenario() {}
 
     /**
-     * Returns why these stories must not run here. The pages use the names of a real installation and delete it at the
-     * end, so they run only alone and in a temporary cluster.
+     * Returns why the tutorial's commands must not run here, or empty if they can. They use the names of a real
+     * installation and delete it at the end, so they need a temporary Kubernetes cluster without other tests.
      */
     static Optional<String> refusal(List<ScenarioKind> stories, boolean disposable) {
         if (!disposable) {

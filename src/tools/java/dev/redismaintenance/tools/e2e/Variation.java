@@ -4,12 +4,13 @@ package dev.redismaintenance.tools.e2e;
 enum Variation {
     /** A restarted server keeps its node ID, and has no keys. */
     NO_PERSISTENCE,
-    /** The client loads 1 MB instead of {@code E2E_MB}. */
+    /** The test client loads only 1 MB, instead of the megabytes that {@code E2E_MB} sets. */
     LITTLE_DATA,
     /** Each shard has 1 GB instead of its share of {@code E2E_MB}, and the servers have the memory for it. */
     LARGE_SHARDS,
     /**
-     * A full copy waits for 15 seconds ({@code repl-diskless-sync-delay}), so a pod is ready long before it is in sync.
+     * A primary waits 15 seconds before it sends a full sync ({@code repl-diskless-sync-delay}), so a new replica's pod
+     * is ready long before it has the data.
      */
     SLOW_COPY,
     /** Three primaries, one on each worker. */
@@ -18,11 +19,11 @@ enum Variation {
     SHARD_ON_ONE_WORKER,
     /** The pod that a rolling update or a scale-down stops first is a primary. In the sample it is always a replica. */
     LAST_POD_PRIMARY,
-    /** A new CPU request restarts the server. */
+    /** The pods' resize policy restarts the server's container when its CPU request changes. */
     RESTARTING_RESIZE,
     VALKEY_8,
     /** Each volume is bound to the worker on which its pod first ran. */
     LOCAL_VOLUMES,
-    /** The servers have an emptyDir, so each new pod is a new node. */
+    /** The servers have an emptyDir instead of a persistent volume, so each recreated pod has a new Redis node ID. */
     NO_VOLUMES
 }

@@ -16,7 +16,11 @@ record WriteHistory(List<Sample> samples) {
 
     record Sample(Instant time, long acknowledged) {}
 
-    /** @param second the middle of an interval between two samples */
+    /**
+     * The write rate between two samples.
+     *
+     * @param second the middle of that interval, in seconds
+     */
     record Rate(double second, double writesPerSecond) {}
 
     static WriteHistory parse(String log) {
@@ -34,8 +38,8 @@ record WriteHistory(List<Sample> samples) {
     }
 
     /**
-     * Each rate uses the real length of its interval, because a busy client samples late. Seconds count from the
-     * origin.
+     * Returns the write rate between each two samples, at times in seconds since {@code origin}. A busy client samples
+     * late, so each rate is divided by the measured interval instead of the planned one.
      */
     List<Rate> rates(Instant origin) {
         return IntStream.range(1, samples.size())

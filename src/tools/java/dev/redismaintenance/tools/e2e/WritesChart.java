@@ -20,7 +20,8 @@ import org.knowm.xchart.style.XYStyler;
 import org.knowm.xchart.style.markers.SeriesMarkers;
 
 /**
- * Draws the acknowledged writes over time of one {@link Comparison} as SVG. Each line is the run with the median pause.
+ * Draws an SVG chart of the acknowledged writes during a drain, with one line for the operator and one for no
+ * protection. Each line shows the run whose pause of writes was the median.
  */
 final class WritesChart {
     /** The picture begins this long before the drain. */

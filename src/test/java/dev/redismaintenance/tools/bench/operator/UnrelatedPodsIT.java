@@ -30,15 +30,19 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.Jedis;
 
-/** The small version of {@link ScaleBench}: it counts the packaged operator's requests and bytes beside unrelated pods. */
+/**
+ * Checks that the pods of other applications do not increase the packaged operator's requests or the bytes that it
+ * reads. {@link ScaleBench} measures this on a larger scale.
+ */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class UnrelatedPodsIT {
     private static final int NODES = 600;
     private static final int ELSEWHERE = 900;
     private static final int WITH_THE_SERVERS = 900;
     /**
-     * The most batches of changes that the test tries. The batches must outlast the first minute after a handover, in
-     * which the operator often looks for stale clients.
+     * How often the test changes unrelated pods while it waits for one batch during which the operator is idle. The
+     * batches must last over a minute, because for a minute after a handover the operator keeps looking for clients
+     * that still use the old primary.
      */
     private static final int BATCHES = 30;
 
@@ -97,7 +101,8 @@ class UnrelatedPodsIT {
             assertEquals(
                     List.of(),
                     whole.stream().filter(list -> !list.hasParameter("limit")).toList());
-            // The API server may ignore a limit, so only a request for a further page proves that there were pages.
+            // Unfiltered lists must be read in pages. The API server can ignore the parameter "limit", so only a
+            // request with "continue" proves that it sent pages.
             assertTrue(
                     whole.isEmpty() || whole.stream().anyMatch(list -> list.hasParameter("continue")), whole::toString);
         }
@@ -105,8 +110,8 @@ class UnrelatedPodsIT {
     }
 
     /**
-     * A single list of all pods in the servers' namespace would be 9 MB. The number of reconciliations varies between
-     * runs, so the limit is generous.
+     * The test allows twice the bytes of a maintenance without unrelated pods, because the number of reconciliations
+     * varies. A single list of all pods in the servers' namespace would add 9 MB.
      */
     @Test
     void the_bytes_read_for_a_maintenance_do_not_grow_with_unrelated_pods() throws Exception {
@@ -114,7 +119,10 @@ class UnrelatedPodsIT {
         assertTrue(beside < 2 * bytesAlone, beside + " bytes beside unrelated pods, " + bytesAlone + " alone");
     }
 
-    /** When a server does not answer, the operator asks the other pods which node that server is. */
+    /**
+     * A dead server cannot tell its node ID, so the operator asks the servers in other pods. That search must not read
+     * the pods of other applications.
+     */
     @Test
     void a_dead_replica_on_the_worker_does_not_make_the_operator_read_unrelated_pods() throws Exception {
         String replica = KubernetesCluster.NAMESPACE + "/cache-5";
@@ -132,7 +140,10 @@ class UnrelatedPodsIT {
         }
     }
 
-    /** The informers do not hold the pods of clients, so the operator asks the API server for the client's address. */
+    /**
+     * To name a client that still uses the old primary, the operator looks up the client's pod by its IP address in the
+     * API server. That lookup must not read all pods.
+     */
     @Test
     void naming_a_stale_client_does_not_make_the_operator_read_unrelated_pods() throws Exception {
         String address = LocalServer.freeAddress();
@@ -187,8 +198,8 @@ class UnrelatedPodsIT {
     }
 
     /**
-     * The operator also reads the cluster on a timer, so some batches of changes may show activity. An operator that
-     * reacted to the changes would show activity in every batch. One quiet batch is therefore enough.
+     * One batch of pod changes during which the operator is idle proves that it does not react to them. Other batches
+     * can coincide with the operator's periodic checks, so the test repeats until one is quiet.
      */
     @Test
     void changes_of_unrelated_pods_cause_no_list_no_reconciliation_and_no_request_to_a_server() throws Exception {
@@ -234,8 +245,8 @@ class UnrelatedPodsIT {
     }
 
     /**
-     * Counts the operator's requests to the one shard without a pod on the maintained worker. The operator polls the
-     * other shards in any case, but asks this shard only when it reads the whole cluster.
+     * Counts how often the operator reads the whole cluster, by its requests to the one shard without a pod on the
+     * worker in maintenance. The other shards are no use for this, because the operator polls them anyway.
      */
     private long serverRequests() {
         long calls = 0;

@@ -16,8 +16,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** The small version of {@link WorkerBench}: it counts the packaged operator's requests to the API server. */
 class WorkerRequestsIT {
     /**
-     * The worker has a twelfth of the servers, as in the benchmark. With more pods on the worker, the cost of reading
-     * the cluster would be divided among these pods, and the test would not notice that cost.
+     * Only 2 of the 24 servers run on the worker in maintenance, the same share as in the benchmark. The test limits
+     * the requests per pod on that worker, so more pods there would hide requests that grow with the cluster.
      */
     private static final WorkerLayout LARGER = new WorkerLayout(1, 24, 2);
 

@@ -7,8 +7,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Lists the parts of the operator benchmark. Each part can run alone, and then replaces only its own result and section
- * on the page.
+ * The parts of the operator benchmark. Each part can run alone, and then replaces only its own summary line and section
+ * in {@code docs/benchmarks/operator.md}.
  */
 enum BenchPart {
     RESOURCES("Many maintenances"),
@@ -54,9 +54,9 @@ enum BenchPart {
     }
 
     /**
-     * Returns the page with this part's texts replaced.
+     * Returns the benchmark's Markdown page with a new summary line and a new section for this part.
      *
-     * @param result one line for the top of the page
+     * @param result the summary line, which stands at the top of the page
      */
     String replaced(String page, String result, String section) {
         String results = Stream.of(values())

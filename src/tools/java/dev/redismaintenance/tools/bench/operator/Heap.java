@@ -11,11 +11,16 @@ import org.awaitility.Awaitility;
 
 /** Measures the heap of a running operator. The image has no jcmd, so SIGQUIT makes the JVM print a histogram to its log. */
 final class Heap {
-    /** The process must have been started with this option. It has no effect until the signal comes. */
+    /**
+     * The JVM option that makes SIGQUIT print a histogram of the heap. The measured operator must be started with it.
+     */
     static final String OPTION = "-XX:+PrintClassHistogram";
 
     private static final Pattern TOTAL = Pattern.compile("(?m)^Total +\\d+ +(\\d+)\\n");
-    /** A full collection leaves some dead space uncompacted, which newer versions of Java list as objects. */
+    /**
+     * Matches the filler objects in a heap histogram. They only pad gaps that a full collection has left, so their size
+     * is subtracted from the live heap.
+     */
     private static final Pattern FILLER = Pattern.compile("(\\d+) +\\S*jdk\\.internal\\.vm\\.Filler");
 
     private Heap() {}

@@ -105,7 +105,10 @@ record KubernetesCluster(
         return new Maintenance(Duration.between(begin, end).toNanos() / 1e9, requests, listedBytes() - listed);
     }
 
-    /** The bytes of all lists so far, by the API server's own count. Only the operator lists while it is measured. */
+    /**
+     * Returns the bytes of all LIST responses so far, from the API server's metrics. During a measurement, they all go
+     * to the operator, because nothing else lists objects.
+     */
     long listedBytes() {
         return new PrometheusText(client.raw("/metrics")).sum("apiserver_response_sizes_sum", "verb=\"LIST\"");
     }

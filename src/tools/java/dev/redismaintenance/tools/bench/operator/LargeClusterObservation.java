@@ -34,15 +34,15 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Performs one observation of a large cluster, as the reconciliation loop does. The servers' answers are prepared in
- * advance. The text of {@code CLUSTER NODES} is parsed in each observation, as if it came from the network.
+ * Reads the state of a large simulated Redis cluster once, as each reconciliation does, so that this can be timed. The
+ * servers' answers are prepared in advance, but {@code CLUSTER NODES} is parsed anew each time.
  */
 final class LargeClusterObservation {
     private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
     private final Map<String, Answer> answers = new HashMap<>();
     /**
-     * One parser reads all answers, as in {@code Exchange}. The parser returns the same row object for equal lines, and
-     * the cluster view relies on that for its speed.
+     * One parser reads the answers of all servers, as in the operator. It returns the same object for equal lines of
+     * {@code CLUSTER NODES}, so a parser for each server would make the benchmark unrealistically slow.
      */
     private final ClusterNodesText parser = new ClusterNodesText();
 

@@ -37,7 +37,9 @@ record MemoryLimit(long mebibytes) {
         return mebibytes * MEBIBYTE;
     }
 
-    /** The peak of resident memory, in MiB, must leave a third of the limit free. */
+    /**
+     * Returns the benchmark's requirement that the peak resident memory, in MiB, stays within two thirds of the limit.
+     */
     Bar bar(String where, OptionalDouble peak) {
         return new Bar(
                 "operator",

@@ -68,7 +68,7 @@ record PlannerFindings(Size small, Size large, Duration took) {
                 .toList();
     }
 
-    /** Returns the line for the top of the page. */
+    /** Returns the one-line summary for the top of {@code docs/benchmarks/operator.md}. */
     String result() {
         return Text.of(
                 "With %,d nodes, whose answers have %.0f MB, choosing a step takes %.0f ms of CPU time, and planning a worker"

@@ -32,8 +32,8 @@ import java.util.stream.IntStream;
 import redis.clients.jedis.Jedis;
 
 /**
- * Measures what the checks of many idle protected clusters cost. The baseline is the same operator without the CRD
- * ProtectedCluster.
+ * Measures what the operator's periodic checks cost for many protected Redis clusters without a maintenance. The
+ * baseline is the same operator without the CRD ProtectedCluster, in which it reports these checks.
  */
 final class ProtectionBench {
     static final int CLUSTERS = 50;
@@ -71,7 +71,7 @@ final class ProtectionBench {
     private final int port = InstalledWebhook.freePort();
     private final String values = WebhookBench.values(port);
 
-    /** The line for the top of the page, and the section. */
+    /** This benchmark's summary line and its section for {@code docs/benchmarks/operator.md}. */
     record Texts(String result, String section) {}
 
     private record Window(double cpu, long resident, Requests requests, double minutes) {

@@ -130,7 +130,10 @@ final class ScaleBench {
         return start;
     }
 
-    /** The first round does not count, because each process loads its classes in it. */
+    /**
+     * Times a maintenance without and with unrelated pods in each round. An extra first round is discarded, because the
+     * JVMs still load their classes in it.
+     */
     private List<Round> rounds(
             KubernetesCluster empty, KubernetesCluster large, UnrelatedPods unrelated, UnrelatedNodes nodes)
             throws Exception {

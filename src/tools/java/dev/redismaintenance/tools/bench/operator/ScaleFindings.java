@@ -35,10 +35,12 @@ record ScaleFindings(
     record Setup(String operator, String api, int podBytes, int nodeBytes, Duration took) {}
 
     /**
-     * @param ready    seconds until the readiness probe passes
+     * The measurements of one start of the operator.
+     *
+     * @param ready seconds until the readiness probe passes
      * @param answered seconds until a new NodeMaintenance has its status
-     * @param cpu      seconds of processor time until the heap is measured
-     * @param heap     MiB that survive a full collection
+     * @param cpu seconds of processor time until the heap is measured
+     * @param heap MiB that survive a full collection
      */
     record Start(
             int pods,
@@ -51,7 +53,11 @@ record ScaleFindings(
             long peakResident,
             double load) {}
 
-    /** @param changes the changes of unrelated pods per second during {@code beside} */
+    /**
+     * One maintenance without unrelated pods ({@code alone}), and one with them ({@code beside}).
+     *
+     * @param changes the changes of unrelated pods per second during {@code beside}
+     */
     record Round(Maintenance alone, Maintenance beside, double changes, double load) {}
 
     List<Start> starts() {
@@ -69,8 +75,8 @@ record ScaleFindings(
     }
 
     /**
-     * Returns the MiB of heap that each additional unrelated pod costs. A negative value would be noise, and counts as
-     * 0.
+     * Returns the MiB of operator heap that each additional unrelated pod costs. A negative result can only be noise,
+     * so 0 is returned for it.
      */
     double heapPerPod() {
         return Math.max(0, (many.heap() - few.heap()) / (many.pods() - few.pods()));

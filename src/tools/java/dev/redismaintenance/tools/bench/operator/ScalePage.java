@@ -10,7 +10,9 @@ import java.time.ZoneOffset;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 
-/** The section of the page about unrelated pods. */
+/**
+ * Writes the section of {@code docs/benchmarks/operator.md} on what the pods of other applications cost the operator.
+ */
 final class ScalePage {
     private static final String METHOD = """
 
@@ -68,7 +70,7 @@ final class ScalePage {
 
     private ScalePage() {}
 
-    /** Returns the line for the top of the page. */
+    /** Returns the one-line summary for the top of {@code docs/benchmarks/operator.md}. */
     static String result(ScaleFindings f) {
         return Text.of(
                 "With %,d pods on %,d workers, the operator is ready after %.0f s. With %,d pods, a maintenance takes %.1f times as long"

@@ -26,8 +26,8 @@ final class UnrelatedChanges implements AutoCloseable {
     /**
      * Starts the changes.
      *
-     * @param newest every second change affects a pod whose number is at least this value, such as a pod in the
-     *     servers' namespace
+     * @param newest half of the changes go to the pods from this number on, so that the pods added last, in the
+     *     servers' namespace, change often
      */
     UnrelatedChanges(UnrelatedPods pods, int newest, UnrelatedNodes nodes) {
         running = timer.scheduleAtFixedRate(

@@ -85,12 +85,15 @@ public final class UnrelatedPod {
                 .length();
     }
 
-    /** All names have the same length, as {@link EtcdCopies} needs it. */
+    /** All names have the same length, because {@link EtcdCopies} can replace a name only with one of equal length. */
     static String name(int number) {
         return Text.of("web-5d9c7b6f4-%06d", number);
     }
 
-    /** All addresses have the same length too. They are loopback addresses that no test kubelet gives to a server. */
+    /**
+     * Returns a loopback address that no Redis server of the tests uses. All addresses have the same length, which
+     * {@link EtcdCopies} needs to replace them.
+     */
     static String address(int number) {
         return Text.of("127.%d.%d.%d", 2 + number / (150 * 150), 100 + number / 150 % 150, 100 + number % 150);
     }

@@ -97,7 +97,11 @@ final class UnrelatedPods {
                 .until(() -> client.raw(last) != null);
     }
 
-    /** @param turn makes the change differ from earlier ones */
+    /**
+     * Applies one routine change to the pod with this number.
+     *
+     * @param turn a value that is written into the pod, so that a repeated change still modifies it
+     */
     void change(int number, Change change, int turn) {
         Pod pod = manifest(number);
         PatchContext merge = PatchContext.of(PatchType.STRATEGIC_MERGE);

@@ -38,7 +38,7 @@ record WebhookFindings(
         return List.of(new Bar("operator", what, OptionalDouble.of(percentile(99)), MOST_MILLIS, false));
     }
 
-    /** Returns the line for the top of the page. */
+    /** Returns the one-line summary for the top of {@code docs/benchmarks/operator.md}. */
     String result() {
         return Text.of("With %,d unrelated pods, it gives 99 %% of its answers within %.1f ms.", pods, percentile(99));
     }

@@ -48,7 +48,7 @@ final class WorkerMaintenance implements AutoCloseable {
         }
     }
 
-    /** The image and the directory are those of {@link OperatorUnderTest}. */
+    /** {@code image} and {@code directory} are passed on to {@link OperatorUnderTest}. */
     WorkerMaintenance(WorkerLayout layout, Optional<Path> image, Path directory) throws IOException {
         api = ControlPlane.startAudited();
         client = api.client();

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** The section of the page about the maintenance of a worker with many pods. */
+/** Writes the section of {@code docs/benchmarks/operator.md} on the maintenance of a worker with many pods. */
 final class WorkerPage {
     private static final String METHOD = """
 
@@ -47,7 +47,7 @@ final class WorkerPage {
 
     private WorkerPage() {}
 
-    /** Returns the line for the top of the page. */
+    /** Returns the one-line summary for the top of {@code docs/benchmarks/operator.md}. */
     static String result(WorkerFindings f) {
         Cost large = f.large().cost();
         Cost many = f.many().cost();

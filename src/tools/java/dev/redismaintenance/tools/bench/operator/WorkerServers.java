@@ -76,13 +76,11 @@ record WorkerServers(WorkerLayout layout, List<RedisCluster> clusters) {
     }
 
     /**
-     * Returns the number of connections that clients have opened so far, including this method's own connection to each
-     * server.
+     * Returns how many connections the operator has opened to the servers so far, plus those of the benchmark itself.
      *
-     * <p>The connections of readiness probes and replicas are subtracted. Each of these connections begins with one
-     * PING, and the operator sends no PING to a healthy server. The ACL refuses PING, so that the statistics count
-     * these PINGs apart from the PINGs in a replication stream. Probes and replicas both accept the refusal as an
-     * answer.
+     * <p>The servers' total also includes readiness probes and replicas. Each of these sends one PING on connecting,
+     * and the operator sends none to a healthy server, so the PINGs are subtracted. The ACL refuses PING, which probes
+     * and replicas tolerate. Counting only refused PINGs leaves out those in the replication stream.
      */
     long connections() {
         return clusters.stream()
