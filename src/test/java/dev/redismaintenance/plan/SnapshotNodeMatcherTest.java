@@ -18,7 +18,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Tests which of the present nodes counts as the replacement of a recorded replica that is gone. */
+/**
+ * Tests how the operator recognises the node that has replaced a replica, when that replica's node ID from before the
+ * maintenance no longer exists.
+ */
 class SnapshotNodeMatcherTest {
     private static final Member PRIMARY = node(0, "cache-0", "StatefulSet", Optional.empty(), SlotRanges.of(0, 99));
     private static final Member OTHER_PRIMARY =

@@ -37,7 +37,10 @@ class AutomaticCordonTest {
     private final MaintenanceLoop operator = world.operator();
     private final String before = world.state();
 
-    /** Creates the resource that version 498532b stored. The present version creates the same resource. */
+    /**
+     * Creates an automatic NodeMaintenance from a file that the operator at commit 498532b stored. The present operator
+     * creates the same resource.
+     */
     private static void create(World world) {
         NodeMaintenance m = Serialization.unmarshal(
                 AutomaticCordonTest.class.getResourceAsStream("/released/498532b-automatic-resource.yaml"),

@@ -299,7 +299,8 @@ class AutomaticTest {
 
     @Test
     void a_machine_that_a_person_puts_into_maintenance_in_another_namespace_is_about_to_go_for_this_one_as_well() {
-        // The in-memory API server has only one namespace, and ignores the namespace's name.
+        // This inactive maintenance only makes the operator look at the namespace. The manual maintenance in the other
+        // namespace is faked by heldForShop, because the in-memory API server has only one namespace.
         world.kubernetes.apply("patch", "cache-1", spec -> spec.setMode(Mode.Off));
         heldForShop.add("worker-0");
         until(

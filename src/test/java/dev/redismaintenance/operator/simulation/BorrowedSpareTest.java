@@ -15,8 +15,8 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Tests a replica that one maintenance has borrowed, and that then goes into maintenance itself and borrows another
- * node. The operator runs against a simulated cluster.
+ * Tests a replica that the operator has moved to another shard for one maintenance. That replica then goes into
+ * maintenance itself, so the operator has to borrow a further node. The cluster is simulated.
  */
 class BorrowedSpareTest {
     static Stream<Arguments> endings() {

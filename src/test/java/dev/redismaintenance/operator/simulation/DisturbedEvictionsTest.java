@@ -44,7 +44,10 @@ class DisturbedEvictionsTest {
         });
     }
 
-    /** Repeats an eviction for longer than a single request stays valid, and returns the last refusal. */
+    /**
+     * Repeats a refused eviction for longer than the operator remembers a single eviction request, and returns the last
+     * refusal.
+     */
     private String refusedForLong(String pod) {
         String refusal = "";
         for (int i = 0; i < (SingleCluster.REQUEST_FOR.toSeconds() + 20) / 5; i++) {

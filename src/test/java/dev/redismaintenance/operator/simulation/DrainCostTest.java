@@ -115,8 +115,8 @@ class DrainCostTest {
     }
 
     /**
-     * Cordons worker-0, requests each eviction once, and waits until the worker is released. The pods stay, because no
-     * second attempt follows.
+     * Cordons worker-0, requests each eviction once, and waits until the operator allows the worker's pods to stop. The
+     * pods stay, because nobody repeats the evictions.
      */
     private void holdReleasedPods() {
         namespace.pods.cordon("worker-0");

@@ -195,7 +195,8 @@ class DrainLoopTest {
                 }
             }
             namespace.watchedBy((resource, decision) -> {
-                // One maintenance of a pod can end in the second in which the next one begins.
+                // Record the pods' workers right now. The next maintenance of this pod can begin within the same
+                // second, so a check once per second would never see the pod outside a maintenance.
                 if (decision instanceof Decision.Act act && act.step() instanceof Step.EndPod) {
                     noteHomes();
                 }

@@ -212,7 +212,8 @@ class DrainOperatorsTest {
     private static void see(Kubernetes kubernetes, List<WorkerDrainState> machines) throws KubernetesException {
         AutomaticMaintenanceReconciler loop = drainLoop(kubernetes, process(kubernetes));
         loop.see(machines);
-        // The second check finds nothing to do, and gives up the Lease.
+        // The operator holds a Kubernetes Lease as a lock while it works. The second check finds nothing to do, and
+        // frees that lock for the next process.
         for (int check = 0; check < 2; check++) {
             loop.reconcile(
                     NAMESPACE,

@@ -24,13 +24,13 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests that the verdict {@code Drainable} predicts whether the drain of a worker finishes. The clusters have random
- * faults, budgets, volumes and zones.
+ * Tests that the condition {@code Drainable} of a ProtectedCluster predicts whether the drain of a worker finishes. The
+ * clusters have random faults, PodDisruptionBudgets, volumes and zones.
  */
 class DrainablePropertyTest {
     /**
-     * The listed seeds detect three bugs: a broken replica counts as a spare, a released spare stays, or a pod that has
-     * moved away makes its worker count as released.
+     * The seeds after the first two arguments always run, because they reproduce past bugs in the prediction. For
+     * example, the operator took a broken replica for a spare node that it could borrow.
      */
     private static final Seeds SEEDS = Seeds.from(20261231L, 100, 20261474L, 20261441L, 20261255L, 500094L, 222924468L);
 
@@ -152,8 +152,8 @@ class DrainablePropertyTest {
                     .filter(one -> one.name().equals(worker) && one.drainable() != ConditionStatus.True)
                     .toList();
             List<StoredProtectedCluster> verdicts = reports.reports("cache");
-            // The verdict cannot predict whether a spare of the drained worker starts on another worker, where the
-            // spare may take over a shard.
+            // A drain may finish although the operator predicted that it would not. That happens if the drain moves a
+            // spare node to another worker, where the spare can take over a shard.
             boolean movesSpare = namespace.clusters().stream()
                     .flatMap(cluster -> cluster.topology.spares().stream())
                     .anyMatch(namespace.on(worker)::contains);

@@ -54,7 +54,10 @@ final class EarlierVersionDrain {
         return world;
     }
 
-    /** Brings the servers and Kubernetes into the stored state. */
+    /**
+     * Sets the simulated servers, pods and resources to the state that the files recorded in the middle of a real
+     * drain.
+     */
     void putBack() throws IOException {
         world.pods.cordon(NODE);
         assertTrue(world.cluster.personFailsOver("cache-4"));

@@ -58,8 +58,8 @@ final class EarlierVersionFiles {
     }
 
     /**
-     * Moves the pod to the given worker if the pod is elsewhere, and restores the maintenance mark from the pod's
-     * stored metadata.
+     * Recreates a pod's state from its recorded metadata: moves the pod to the given worker, and marks it as in
+     * maintenance if the metadata says so.
      */
     void putBackPod(JsonNode stored, String worker) {
         ObjectMeta metadata = Serialization.unmarshal(stored.toString(), ObjectMeta.class);
@@ -81,7 +81,10 @@ final class EarlierVersionFiles {
         return Serialization.unmarshal(read("pod-metadata.json"), JsonNode.class);
     }
 
-    /** Stores the snapshots and resources, after it has checked that the servers have the stored roles. */
+    /**
+     * Creates the recorded snapshot ConfigMaps and NodeMaintenances. Fails unless each simulated server already has the
+     * role that it had in the recording.
+     */
     void putBackObjects() throws IOException {
         Map<String, String> stored = read("cluster-nodes.txt")
                 .lines()

@@ -37,8 +37,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class EarlierVersionTest {
     /**
-     * The snapshot comes from version 6dd4899, which had moved the slots of a Valkey 9.1.2 server. That version also
-     * set the values that this test sets.
+     * The test data comes from the operator at commit 6dd4899, which changed server settings while it moved the slots
+     * of a Valkey 9.1.2 server. The test makes the same changes, and expects the present operator to undo them.
      */
     @Test
     void log_level_and_clock_of_the_servers_are_put_back() throws IOException {
@@ -113,7 +113,10 @@ class EarlierVersionTest {
         assertEquals(List.of(), world.kubernetes.snapshotNames());
     }
 
-    /** The earlier version had changed the spare's node timeout, and was replaced before it reset the spare. */
+    /**
+     * An earlier operator version has changed {@code cluster-node-timeout} on a spare node that it borrowed as a
+     * replica. After the upgrade, the operator must restore that setting before it makes the spare an empty primary.
+     */
     @Test
     void a_spare_has_its_own_node_timeout_before_it_is_reset() {
         World world = withSpare();
@@ -201,8 +204,8 @@ class EarlierVersionTest {
     }
 
     /**
-     * After a rollback, version 498532b restores only the settings that a snapshot has recorded. That also holds for a
-     * maintenance that the present version has begun.
+     * The snapshot must record {@code cluster-replica-no-failover}, although the present operator never sets it to yes.
+     * After a rollback, the operator of commit 498532b would set it, and would restore it only if it is recorded.
      */
     @Test
     void a_snapshot_records_whether_the_node_may_be_promoted_but_a_ban_by_a_person_stays() {
@@ -245,7 +248,10 @@ class EarlierVersionTest {
         assertEquals("no", world.cluster.setting("cache-0", Setting.REPLICA_NO_FAILOVER));
     }
 
-    /** Both 6dd4899 and 498532b recorded and changed these settings in a handover. */
+    /**
+     * Starts a maintenance of cache-0, and changes the settings that the operator at commits 6dd4899 and 498532b
+     * changed in a handover.
+     */
     private static void enterAsReleased(World world) {
         enter(world, "cache-0", EarlierVersionTest::asReleased);
         world.cluster.personSets("cache-0", Setting.REPLICA_NO_FAILOVER, "yes");

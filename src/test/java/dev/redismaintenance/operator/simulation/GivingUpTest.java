@@ -18,7 +18,10 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** With {@code giveUpWhenRefused}, a refused maintenance does not begin later. The loop runs in memory. */
+/**
+ * Tests that a refused maintenance with {@code giveUpWhenRefused} does not begin later, when it would be safe. The
+ * cluster is simulated.
+ */
 class GivingUpTest {
     private static final String GIVEN_UP = "False " + Reason.GivenUp;
     /** cache-0 and cache-4 share a worker. cache-0 is a primary, and cache-4 is the replica of cache-1. */
@@ -28,7 +31,8 @@ class GivingUpTest {
     private final MaintenanceLoop operator = world.operator();
 
     /**
-     * kubectl-rladmin shows only the cause of a refusal, so the script must know the text before and after the cause.
+     * The script kubectl-rladmin cuts the cause of a refusal out of the status message, by matching the text around the
+     * cause. This test fails if the operator's wording and the script's patterns drift apart.
      */
     @Test
     void the_command_line_knows_the_words_around_the_cause() throws IOException {

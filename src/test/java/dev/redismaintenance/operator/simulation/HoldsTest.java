@@ -87,8 +87,8 @@ class HoldsTest {
     }
 
     /**
-     * Drains the worker of cache-3 until that pod is released. The drain stalls because of another shard, and a
-     * PodDisruptionBudget prevents the eviction of the released pod.
+     * Drains the worker of cache-3 until the operator allows that pod to stop. The pod stays nevertheless, because a
+     * PodDisruptionBudget refuses its eviction. The rest of the drain is stuck on a fault in another shard.
      */
     private void releaseReplicaOfStalledDrain() {
         sample(SimulatedNamespace.pairs(0, 3, 1, 4, 2, 4));

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class IndependentClustersTest {
     private static final Topology SAMPLE = SimulatedNamespace.pairs(0, 2, 1, 0, 2, 1);
 
-    /** The problems that keep the cluster {@code queue} from releasing worker-0. */
+    /** The problems in the Redis cluster {@code queue} that make the operator block the drain of worker-0. */
     enum Trouble {
         ONLY_COPY,
         UNREACHABLE,

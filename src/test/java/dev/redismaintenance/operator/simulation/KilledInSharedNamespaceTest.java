@@ -21,8 +21,8 @@ class KilledInSharedNamespaceTest {
     private static final int LONGEST_RUN = 600;
 
     /**
-     * These calls change nothing that the next operator process reads, so the test kills the operator after only a
-     * sample of them.
+     * The operator's calls that change nothing which its next process reads. A kill after one of them is much like a
+     * kill after another, so the test tries only a sample.
      */
     private static final Set<String> SAMPLED = Set.of(
             "report",

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Tests for which stops of protected pods the operator reports a missed handover. The servers are simulated, and the
+ * Tests when the operator reports that a primary has stopped without a handover. The servers are simulated, and the
  * test reports the changes of pods in place of the informer.
  */
 class MissedHandoversTest {

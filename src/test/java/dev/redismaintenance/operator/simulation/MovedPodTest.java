@@ -24,7 +24,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Checks which worker counts as gone after a pod in maintenance has moved to another one. Runs the loop in memory. */
+/**
+ * Tests a pod that moves to another worker during its maintenance. The tests check which of the two workers the
+ * operator's safety checks then expect to go down. The cluster is simulated.
+ */
 class MovedPodTest {
     private static final String READY = "True InMaintenance";
     private static final String NEW_WORKER = "worker-2";
@@ -33,8 +36,8 @@ class MovedPodTest {
     private MaintenanceLoop operator;
 
     /**
-     * Puts a primary without a replica on the worker, together with a replica of another shard. Only two voting
-     * primaries remain during the maintenance, and the majority needs both.
+     * Puts a primary without a replica on the worker, together with a replica of another shard. Only two primaries own
+     * slots during the maintenance, and a majority needs both.
      */
     private void startWithLonePrimary() {
         start(Topology.of(List.of(0, 1, 1), 0)
@@ -112,7 +115,10 @@ class MovedPodTest {
         assertDrainable("cache-3");
     }
 
-    /** Plans a maintenance of cache-5, which has the last copy of its shard if the new worker counts as gone. */
+    /**
+     * Requests a dry run of a maintenance of cache-5, and checks the answer of the safety check that each shard keeps a
+     * copy. The answer shows whether the operator expects the worker of the shard's other copy to go down.
+     */
     private void assertRedundancyCheckOfLastCopy(GateAnswer expected) throws KubernetesException {
         world.kubernetes.apply("probe", "cache-5", spec -> spec.setDryRun(true));
         reconcileOnly("probe");

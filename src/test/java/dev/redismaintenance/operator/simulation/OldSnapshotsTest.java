@@ -14,7 +14,10 @@ import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Leftover snapshots, and those that a person has copied, do not change the cluster. */
+/**
+ * Tests that the operator restores no roles from a snapshot ConfigMap that is left over from an ended maintenance, or
+ * that a person has copied.
+ */
 class OldSnapshotsTest {
     private final World world = new World(Topology.of(3, 1, 0));
     private final MaintenanceLoop operator = world.operator();

@@ -25,7 +25,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests a drain of the second worker of cache-0. An earlier drain has moved that primary there from worker-0. */
+/**
+ * Tests that a pod has only one snapshot (the record of its original role) when two drains hit it in a row. The first
+ * drain moves cache-0 from worker-0 to another worker, which is then drained too.
+ */
 class OneSnapshotTest {
 
     private final SimulatedNamespace namespace = new SimulatedNamespace(SimulatedNamespace.pairs(0, 1, 1, 2, 2, 0));
@@ -145,8 +148,8 @@ class OneSnapshotTest {
         ClusterView view = new ClusterOverview(namespace.kubernetes, cache.servers, Runnable::run)
                 .look(InMemoryKubernetes.NAMESPACE, pod -> true)
                 .view();
-        // Version 0.2.0 took a second snapshot, without an annotation. That snapshot recorded the pod as a replica,
-        // which was its role on the second worker.
+        // Imitate operator version 0.2.0, which took a second snapshot of the pod in the second drain. That snapshot
+        // recorded the pod as a replica, although it was originally a primary.
         Placement second =
                 Placement.of(view, was.node(), "cache-0", was.activation(), was.takenBy(), was.takenAt(), "");
         namespace.kubernetes.put(

@@ -15,14 +15,13 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The whole operator keeps every {@link Rule} in every {@link GeneratedCase}. */
+/** Runs the whole operator in random simulated scenarios, and checks that it breaks no {@link Rule}. */
 class OperatorPropertyTest {
     /**
      * The seeds that once found a bug, which is now fixed. The comment beside each seed describes the bug.
      *
      * <p>The owner is the person who changes the cluster by hand. A pod is "on old files" if it has found its outdated
-     * files on a hostPath again. "Sent back" means that the operator attached a replica to its former shard again. To
-     * "join" a pod is to add its empty server to the cluster.
+     * files on a hostPath again. To "join" a pod is to add its empty server to the cluster.
      */
     private static final List<Long> FAILED_ONCE = List.of(
             10L, // a primary was evicted during a manual maintenance, while the operator was down
@@ -38,25 +37,25 @@ class OperatorPropertyTest {
             900_311L, // slots moved while their replica was starting
             900_404L, // a maintenance ended while its pod terminated, so nobody joined the recreated pod
             900_069L, // a replica that the owner had moved restarted empty, and was joined to its old shard
-            900_094L, // a replica that the owner had moved into the maintained shard was sent back
+            900_094L, // the operator undid a person's move of a replica into the shard in maintenance
             900_240L, // an empty node was released before its turn, so nobody joined the recreated pod
-            900_327L, // the owner moved a replica that had just been joined, and it was sent back
+            900_327L, // the operator undid a person's move of a replica that had just rejoined the cluster
             900_376L, // a manual maintenance could not end after a rebalance
             900_086L, // a shard was down, so an empty node was released without a snapshot
             900_475L, // as in seed 900_086
             900_496L, // as in seed 900_086
             900_453L, // a primary did not wait for its replica, whose snapshot only a status linked to a request
-            710_400_057L, // a pod had two snapshots
+            710_400_057L, // the operator stored two snapshots of the original roles for one pod
             910_005L, // a node that the owner was adding was borrowed, and detached at the end
             910_016L, // a restarted replica followed a spare into the spare's own shard, and stayed there
             910_080L, // a maintenance ended while its pod on a hostPath terminated
             910_120L, // a pod on its old files had two node IDs, and the observation failed
             910_156L, // a node on its old files knew none of the present nodes
-            910_170L, // the owner moved a replica that had just restarted, and it was sent back
+            910_170L, // the operator undid a person's move of a replica that had just restarted
             910_175L, // an empty primary on its old files was refused, so its slots did not return
-            920_081L, // the owner moved a restarted replica to a shard that was never orphaned; it was sent back
-            920_099L, // the owner moved a replica while a spare was replacing it, and it was sent back
-            920_366L, // the owner moved a replica just after its update, and it was sent back
+            920_081L, // a person moved a restarted replica to a shard that had a replica; the operator undid it
+            920_099L, // the operator undid a person's move of a replica that a spare node was replacing
+            920_366L, // the operator undid a person's move of a replica that had just been updated
             910_173L, // a borrowed node got a new ID, and the record of the borrowing kept the old ID
             920_036L, // a promoted spare lost its files, and stayed in the shard that had borrowed it
             920_129L, // a simulated replica did not follow the new ID of its primary
@@ -67,7 +66,7 @@ class OperatorPropertyTest {
             920_301L, // a borrowed node kept the slots that a rebalance had given to an empty node
             920_175L, // the slots of a shard with a replica moved, because another shard had none
             920_130L, // all pods were held for one node that knew only old addresses
-            920_621L, // the owner moved a replica to a shard that had a spare, and it was sent back
+            920_621L, // the operator undid a person's move of a replica to a shard that had a spare node
             920_508L, // a failed primary followed the slots of its shard, and was left there
             920_643L, // as in seed 920_508, after the new owner of the slots had failed over to a new ID
             920_509L, // no replica of a lost primary was elected, and the status gave no advice
@@ -83,7 +82,7 @@ class OperatorPropertyTest {
             930_451L, // the owner attached an empty node just as it was borrowed, and the restore detached it
             930_011L, // the owner moved slots just after their return, and the operator moved the slots again
             930_858L, // a worker with a deadline waited for a replica that could not return
-            920_029L, // the owner moved a replica to a shard whose own replica was away, and it was sent back
+            920_029L, // the operator undid a person's move of a replica to a shard whose own replica was away
             920_261L, // as in seed 920_029, but the new primary then received the slots of the old shard
             920_340L, // slots moved while the replica's worker was released by a maintenance with podName
             950_974L, // two primaries waited for their replicas, and each replica waited for the other primary
@@ -92,7 +91,7 @@ class OperatorPropertyTest {
             960_652L, // the old files of one pod named the lost ID of another pod as an owner of slots
             980_897L, // a primary waited without end for a pod that its owner had removed
             970_441L, // the maintenance of a silent pod ended before the recreated, empty pod answered
-            970_493L, // a restarted replica that the owner had moved to another maintained shard was sent back
+            970_493L, // the operator undid a person's move of a restarted replica to another shard in maintenance
             990_840L, // the message about a silent pod named no command
             930_817L, // a maintenance with podName released the worker of a primary, whose only other copy was held
             960_241L, // a borrowed node with a new ID was recorded in the shard of the borrower
@@ -111,8 +110,8 @@ class OperatorPropertyTest {
             1_100_759L, // the end of a manual maintenance and a rolling update waited for each other
             1_300_113L, // a failed primary returned as a replica, lost its disk, and was restored as an empty node
             1_300_896L, // a spare was recorded with a former primary of its own shard, and ended empty
-            1_300_106L, // two simulated templates had one revision
-            1_000_454L, // the owner moved a replica to another shard, and it was sent back after its restart
+            1_300_106L, // the simulation gave two different pod templates the same revision
+            1_000_454L, // the operator undid a person's move of a replica to another shard after the pod restarted
             1_300_628L, // as in seed 1_000_454, in a cluster with an empty node
             990_656L, // a former primary followed a borrowed spare into the spare's own shard, and stayed there
             1_000_658L, // a request left its snapshot to a request that only a stale cache still listed
@@ -126,7 +125,7 @@ class OperatorPropertyTest {
             2_000_037L, // an eviction that a budget refused delayed a rolling update for longer each time
             2_000_052L, // a deleted primary followed the slots of its successor into another shard, and stayed there
             2_000_192L, // the refusal for another cluster on the worker hid the message about a lost replica
-            2_000_269L, // a moved replica lost its files after its new primary had failed over, and was sent back
+            2_000_269L, // a replica's move was undone when it lost its files after its new primary had failed over
             2_000_278L, // the message about a wait for a replica with a local volume did not advise an uncordon
             2_000_358L, // the refusal for the last copy of a shard did not advise an uncordon either
             3_000_011L, // during a swap, the servers moved a shard's only synced replica to an orphaned primary
@@ -156,7 +155,10 @@ class OperatorPropertyTest {
 
     private static final Seeds SEEDS = new Seeds(3_000_001, 500, FAILED_ONCE, SMALLEST_SAMPLE);
 
-    /** Each {@link CoverageGoal} must be reached in at least one of this many cases, and at least once. */
+    /**
+     * Each situation in {@link CoverageGoal} must occur at least once per this many generated cases, and at least once
+     * in all.
+     */
     private static final int RAREST = 50;
 
     /**

@@ -269,7 +269,8 @@ class OwnEvictionsTest {
         turns(world, operator, 12);
         restart();
         long seconds = until("evicted", () -> !scheduler.evictions().isEmpty());
-        // the new process also waits for the Lease
+        // 13 of the 25 seconds before the eviction are left. The restarted operator may need longer, because it first
+        // waits for the old process's lock, a Kubernetes Lease, to expire.
         assertTrue(seconds >= 13 && seconds <= 13 + World.LEASE.toSeconds(), seconds + " s");
     }
 

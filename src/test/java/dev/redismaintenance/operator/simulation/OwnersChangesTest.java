@@ -450,7 +450,7 @@ class OwnersChangesTest {
         assertTrue(cache.servers.agreed());
     }
 
-    /** Runs until the maintenance has recorded a spare node, which it has not attached yet. */
+    /** Runs until the operator has chosen cache-6 as a temporary replica, but has not yet attached it to the shard. */
     private void untilLoanIsRecorded() {
         namespace.within(
                 60,

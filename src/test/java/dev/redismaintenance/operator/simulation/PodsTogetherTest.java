@@ -96,7 +96,10 @@ class PodsTogetherTest {
         assertEquals(List.of(), primariesOnWorker(namespace));
     }
 
-    /** Returns seven shards. The worker has three primaries, of which only cache-{@code bare} has no replica. */
+    /**
+     * Returns seven shards. The worker has three primaries, and the primary with the ordinal {@code bare} is the only
+     * one of them without a replica.
+     */
     private static Topology withBareShard(int bare, int spares) {
         List<Integer> replicas =
                 IntStream.range(0, 7).mapToObj(i -> i == bare ? 0 : 1).toList();

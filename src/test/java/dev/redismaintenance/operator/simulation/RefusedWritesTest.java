@@ -37,7 +37,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The API server refuses writes although the operator has the permission. The loops run in memory. */
+/**
+ * Tests writes that the API server refuses although RBAC allows them, for example because of an admission policy. The
+ * cluster is simulated.
+ */
 class RefusedWritesTest {
     private static final String NODE = MachineScene.NODE;
     private static final String REFUSED = "False " + Reason.ApiServerRefuses;

@@ -18,8 +18,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests a node in maintenance that restarts without the operator's ACL user, and then refuses the login. The status
- * must not report that node as {@code Closed}.
+ * Tests a server in maintenance that restarts without the operator's ACL user, and then refuses the login. The operator
+ * cannot see the server's role any more, so the status must not report it as {@code Closed}, that is, as out of
+ * service.
  */
 class RefusingServerTest {
     private static final String REFUSED =

@@ -24,8 +24,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Tests when the operator releases a pod, and when it withdraws the release. The operator runs against a simulated
- * cluster, in which cache-0 is the primary of cache-3.
+ * Tests when the operator allows a pod to stop ("releases" it), and when it takes that permission back. The operator
+ * runs against a simulated cluster, in which cache-0 is the primary of cache-3.
  */
 class ReleaseTest {
 
@@ -42,7 +42,10 @@ class ReleaseTest {
                 : activities.evict(List.of(pod), Activities.RETRY);
     }
 
-    /** Checks that the pod is held for most of the disturbance, and is evicted afterwards. */
+    /**
+     * Starts a disturbance, such as a server that stops answering, and tries to evict the pod. Checks that the webhook
+     * refuses for the first 24 seconds, and that the pod is evicted in the end.
+     */
     private void assertHeldDuring(Activity disturbance, String pod, boolean drain) {
         namespace.start(disturbance);
         namespace.start(evict(pod, drain));
@@ -52,7 +55,10 @@ class ReleaseTest {
         assertTrue(namespace.wasEvicted(pod));
     }
 
-    /** Drains the pod's worker until the pod is released. A PodDisruptionBudget prevents the eviction itself. */
+    /**
+     * Drains the pod's worker until the operator allows the pod to stop. A PodDisruptionBudget prevents the eviction
+     * itself.
+     */
     private void release(String pod) {
         Activity drain = activities.drainAgainstBudget(namespace.pods.machineOf(pod));
         namespace.start(drain);

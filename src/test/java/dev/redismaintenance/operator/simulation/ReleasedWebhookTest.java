@@ -42,7 +42,8 @@ class ReleasedWebhookTest {
         world.pods.cordon(WORKER);
         failOver(world, "cache-5");
         putBack(files);
-        // The stored files contain no server settings. A handover changes only this one setting.
+        // The recording of the real cluster lacks the servers' settings. So set by hand the one setting that the
+        // earlier operator version had changed for the pods in maintenance.
         world.pods.closed().forEach(pod -> world.cluster.personSets(pod, Setting.ALLOW_REPLICA_MIGRATION, "no"));
         if (seenBeforeTheUncordon) {
             k.seconds(30);

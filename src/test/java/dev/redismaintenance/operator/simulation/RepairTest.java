@@ -34,7 +34,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests the repair of a placement with whole operator processes. */
+/**
+ * Tests how the operator spreads primaries and replicas over the workers for the annotation {@code placement=repair}.
+ * Whole operator processes run against simulated clusters.
+ */
 class RepairTest {
     /** In each of the first two shards, the primary and its replica share a worker. */
     private static final Topology SWAPPED = SimulatedNamespace.pairs(0, 0, 1, 1, 2, 3);

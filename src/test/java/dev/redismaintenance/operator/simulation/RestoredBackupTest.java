@@ -34,7 +34,9 @@ class RestoredBackupTest {
     private final Activities activities = new Activities(namespace);
     private final WatchedCluster cache = namespace.cluster("cache");
 
-    /** What the backup restores. Each value includes the values before it. */
+    /**
+     * The kinds of Kubernetes objects that the backup restores. Each constant includes the objects of those before it.
+     */
     enum Contents {
         PODS_RESOURCES,
         ALL_RESOURCES,

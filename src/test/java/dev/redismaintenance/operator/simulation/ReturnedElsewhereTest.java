@@ -106,7 +106,10 @@ class ReturnedElsewhereTest {
         assertEquals(Map.of(), world.kubernetes.podsAtRisk());
     }
 
-    /** Returns what the metric shows after a check by a new process. */
+    /**
+     * Runs a new {@link PlacementMonitor} once, and returns the workers that its metric reports as single points of
+     * failure.
+     */
     private Map<String, Set<String>> workersAtRisk() {
         Map<String, Set<String>> shown = new HashMap<>();
         ClusterOverview overview =

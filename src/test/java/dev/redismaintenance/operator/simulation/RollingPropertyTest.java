@@ -28,13 +28,16 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Puts every worker of a random cluster into maintenance, one after another. During each maintenance, the worker's pods
- * stay, are drained, or are restarted, and a simple scheduler places recreated pods. At every moment, a majority of the
- * voting primaries and a copy of each shard must be outside the released workers.
+ * stay, are drained, or are restarted. The cluster must always survive the loss of all workers that the operator has
+ * allowed to go down: a majority of the primaries and a copy of each shard must run elsewhere.
  */
 class RollingPropertyTest {
     private static final Seeds SEEDS = Seeds.from(20261223L, 120, 20261307L, 338607759L);
     private static final int TURNS = 1500;
-    /** The most pods for which the test searches all orders of steps. A larger cluster has too many orders. */
+    /**
+     * The largest cluster, in pods, for which the test searches exhaustively for safe steps that free a worker. The
+     * search would take too long for a larger cluster.
+     */
     private static final int SMALL = 7;
 
     private final AtomicInteger released = new AtomicInteger();
@@ -93,7 +96,8 @@ class RollingPropertyTest {
         }
 
         /**
-         * Checks that each shard has a copy outside the released pods. The check reads the true state of the servers.
+         * Checks that each shard would keep a copy if all pods stopped that the operator has allowed to stop. The check
+         * reads the true state of the servers.
          */
         private void copies() {
             List<String> gone = ReleasedPods.pods(world);
@@ -168,7 +172,7 @@ class RollingPropertyTest {
             return world.stalled("patch") && world.kubernetes.names().size() == 1;
         }
 
-        /** Returns the present shards. */
+        /** Returns the shards and spare nodes as the simulated servers have them now. */
         private Topology asItIs() {
             List<List<String>> shards = new ArrayList<>();
             List<String> spares = new ArrayList<>();
@@ -191,7 +195,7 @@ class RollingPropertyTest {
             return new Topology(shards, spares, world.topology.machines(), world.topology.zones());
         }
 
-        /** Reboots or drains a released worker, as a person would. */
+        /** Reboots or drains a worker whose maintenance is Ready, as a person would. */
         private void serviced(String machine) {
             int how = random.nextInt(3);
             for (String pod : on(machine)) {

@@ -197,7 +197,7 @@ class RollingTest {
                                 : FaultyKubernetes.Fault.NONE));
         enter(world, operator);
         assertTrue(world.cluster.slots("cache-0").isEmpty());
-        // This eviction simulates the drain.
+        // The test evicts the pod itself, in place of kubectl drain.
         world.pods.scheduler().evict("cache-0");
         turns(world, operator, 10);
         leave(world, operator);

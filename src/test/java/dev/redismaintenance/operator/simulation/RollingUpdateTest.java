@@ -13,7 +13,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A StatefulSet replaces its pods, and the webhook holds each deletion. The loops run in memory. */
+/**
+ * Tests rolling updates of a StatefulSet, in which the webhook refuses the deletion of each pod until the pod can
+ * safely stop. The cluster is simulated.
+ */
 class RollingUpdateTest {
     private final SingleCluster k = SingleCluster.ofThreeWorkers();
     private final World world = k.world;

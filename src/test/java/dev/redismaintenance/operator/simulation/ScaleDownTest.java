@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** The StatefulSet controller removes a pod beyond {@code replicas}. */
+/** Tests scale-downs, in which the StatefulSet controller deletes a pod after {@code replicas} was lowered. */
 class ScaleDownTest {
     private static final Disruption.Kind REMOVAL = Disruption.Kind.CONTROLLER_DELETION;
 

@@ -15,7 +15,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** All servers of a StatefulSet fail at their start, as after a typo in their arguments. The loops run in memory. */
+/**
+ * Tests a StatefulSet whose servers all fail at their start, as after a typo in their arguments. The cluster is
+ * simulated.
+ */
 class StoppedWithoutDataTest {
 
     private final SimulatedNamespace namespace = new SimulatedNamespace(SimulatedNamespace.pairs(0, 1, 1, 2, 2, 0));

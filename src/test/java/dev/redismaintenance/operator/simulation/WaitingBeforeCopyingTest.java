@@ -27,7 +27,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A shard is copied or migrated only if its replica cannot return. The loops run in memory. */
+/**
+ * Tests that a drain waits for the absent replica of a primary. The operator may copy the shard to another node or
+ * migrate its slots only if that replica cannot return. The cluster is simulated.
+ */
 class WaitingBeforeCopyingTest {
     private static final Topology SAMPLE = SimulatedNamespace.pairs(0, 1, 1, 2, 2, 0);
 
@@ -70,7 +73,10 @@ class WaitingBeforeCopyingTest {
         return namespace.takeRefusals().getOrDefault(pod, "not held");
     }
 
-    /** Checks that the first verdict {@code Drainable} is the expected verdict, and returns its message. */
+    /**
+     * Waits for the operator's first ProtectedCluster status, checks the status and reason of its condition
+     * {@code Drainable}, and returns the condition's message.
+     */
     private String verdict(String expected) {
         ProtectionReports reports = new ProtectionReports(namespace).monitor(true);
         namespace.within(20, "the verdict", () -> !reports.names().isEmpty());

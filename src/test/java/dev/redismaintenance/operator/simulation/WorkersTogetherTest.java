@@ -81,8 +81,8 @@ class WorkersTogetherTest {
     }
 
     /**
-     * In both clusters, the two workers have a shard in common. Each worker has the primary of that shard in one
-     * cluster, and its drain evicts that primary first.
+     * Provokes a deadlock of two drains. In the cluster {@code cache}, the drain of worker-0 asks first, so worker-1
+     * has to wait. In the cluster {@code queue}, it is the other way round.
      */
     @Test
     void two_drains_finish_when_each_came_first_in_one_of_two_clusters() {

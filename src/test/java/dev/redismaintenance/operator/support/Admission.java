@@ -71,7 +71,11 @@ public final class Admission implements AutoCloseable {
         };
     }
 
-    /** @param operations such as {@code [CREATE]} */
+    /**
+     * Installs a ValidatingAdmissionPolicy that denies the operator's writes unless the CEL expression is true.
+     *
+     * @param operations the operations that the policy checks, such as {@code [CREATE]}
+     */
     public void policy(String operations, String expression, String reason, String message) {
         install("""
                 apiVersion: admissionregistration.k8s.io/v1
@@ -111,7 +115,10 @@ public final class Admission implements AutoCloseable {
                 + ground.namespace + ":')\" }";
     }
 
-    /** Creates the objects, and waits until the API server denies a ConfigMap without labels. */
+    /**
+     * Installs a policy or webhook from YAML, and waits until it is in force: until the API server denies a test
+     * ConfigMap without labels.
+     */
     private void install(String yaml) {
         installed.addAll(ground.client.resourceList(yaml).create());
         awaitRefusal(new ConfigMap(), "denied");

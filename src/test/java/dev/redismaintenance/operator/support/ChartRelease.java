@@ -101,7 +101,10 @@ public final class ChartRelease implements AutoCloseable {
                 Awaitility.await("the start of " + name).atMost(PATIENCE).until(process::awaitStarted));
     }
 
-    /** The container runtime sets HOSTNAME, by which the Lease names its holder. */
+    /**
+     * Returns the environment of an operator pod. It includes HOSTNAME, as in a container, because the operator writes
+     * that name into the Kubernetes Lease that it uses as a lock.
+     */
     private Map<String, String> environment(String pod) {
         Map<String, String> environment =
                 new TreeMap<>(deployment.getTemplate().getSpec().getContainers().get(0).getEnv().stream()
@@ -115,9 +118,9 @@ public final class ChartRelease implements AutoCloseable {
     }
 
     /**
-     * Runs an action that gives the operator work, and kills the operator pod that takes the Lease. The test watches
-     * the Lease instead of polling it. The operator holds the Lease only during the work, and a poll on a busy machine
-     * could miss that time.
+     * Runs {@code work}, which makes the operator act, and kills the operator pod that acts. That pod is the one that
+     * takes the operator's lock, a Kubernetes Lease. The test watches the Lease instead of polling it, because the pod
+     * holds it only briefly.
      */
     public void killLeaseHolderAfter(Runnable work) {
         CompletableFuture<OperatorProcess> holder = new CompletableFuture<>();

@@ -68,7 +68,7 @@ public final class HeldStatefulSet implements AutoCloseable {
                 .build();
     }
 
-    /** Changes the revision of the template. */
+    /** Gives the StatefulSet a new update revision, as a change of its pod template does. */
     public void wants(String revision) {
         ground.client
                 .apps()
@@ -128,7 +128,7 @@ public final class HeldStatefulSet implements AutoCloseable {
                 .until(() -> PodReader.read(pod.get()).ready());
     }
 
-    /** Returns the drain forecasts from which the operator derives the verdict {@code Drainable}. */
+    /** Returns the operator's predictions of whether each worker can be drained. */
     public List<DrainForecast> forecasts() throws KubernetesException {
         return operator.preview()
                 .of(ground.namespace, pods().stream().map(PodReader::read).toList(), true, new ServerAnswerCache());

@@ -25,7 +25,7 @@ public final class PodsAndSecrets {
     public final Map<String, List<PasswordSource>> templates = new HashMap<>();
     public final List<String> secretsRead = new CopyOnWriteArrayList<>();
 
-    /** Returns a variable from a Secret, in YAML. */
+    /** Returns the YAML of a container's environment variable whose value comes from a Secret. */
     public static String variable(String name, String secret, String key) {
         return "{name: %s, valueFrom: {secretKeyRef: {name: %s, key: %s}}}".formatted(name, secret, key);
     }

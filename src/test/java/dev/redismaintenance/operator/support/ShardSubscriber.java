@@ -60,7 +60,7 @@ public final class ShardSubscriber implements AutoCloseable {
             try (Socket socket = new Socket(server.getHost(), server.getPort())) {
                 listen(socket);
             } catch (IOException e) {
-                // the next attempt asks another server, as a library would
+                // The connection has failed. The next attempt asks another server, as a client library would.
                 received.add(e.toString());
             }
         }

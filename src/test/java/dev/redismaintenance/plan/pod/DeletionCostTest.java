@@ -21,8 +21,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Tests what the deletion of a crashing pod would cost. The pod's status shows only short runs of its container, like
- * the status of a server that has never served.
+ * Tests how the operator judges whether the deletion of a crashing pod would lose data. The pod's status shows only
+ * short runs of its container, so it does not tell whether the server has ever stored keys.
  */
 class DeletionCostTest {
     private final World world = new World(Topology.of(3, 0, 0));

@@ -15,8 +15,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * In all cases of this test, the link of a replica is down. The replica has 1000 keys, and has received the replication
- * stream "old" up to offset 5000.
+ * Tests whether a replica with a broken link has the last copy of its shard, because its primary has restarted with
+ * less data. The replica always has 1000 keys, and has received the replication stream "old" up to offset 5000.
  */
 class RestartedPrimaryTest {
     private final Story story = Story.of(Topology.of(3, 1, 0), "cache-3");

@@ -51,7 +51,8 @@ final class AllLayouts {
     }
 
     /**
-     * A cluster with three or four shards survives the loss of any one worker only if each primary has its own worker.
+     * Returns whether the cluster survives the loss of any one worker. Each shard needs copies on two workers. Each
+     * primary needs its own worker, because the loss of two out of three or four primaries leaves no majority.
      */
     boolean isResilient(List<Integer> layout) {
         return IntStream.range(0, shards).allMatch(shard -> isSafe(layout, shard))
@@ -108,7 +109,10 @@ final class AllLayouts {
                 .flatMap(pod -> IntStream.range(0, shards).mapToObj(shard -> moved(layout, pod, shard)));
     }
 
-    /** Returns the layout after the plan, and fails if a step makes a safe shard unsafe. */
+    /**
+     * Applies the plan's replica moves, and returns the shard of each pod afterwards. Fails if a move leaves a shard on
+     * one worker that had copies on two.
+     */
     List<Integer> follow(RepairPlan plan) {
         List<Integer> layout = start;
         for (PlacementChange.Attachment one : plan.attachments()) {

@@ -95,8 +95,8 @@ class PlacementRepairSearchTest {
     }
 
     /**
-     * If the plan reaches no resilient layout, then no other sequence of safe steps may reach a resilient layout
-     * either.
+     * The planner must find a way to a layout that survives the loss of any one worker whenever an exhaustive search
+     * through all safe steps finds one.
      */
     @Test
     void the_plan_is_complete_whenever_safe_steps_lead_to_a_resilient_layout_and_copies_little_more_than_the_best() {

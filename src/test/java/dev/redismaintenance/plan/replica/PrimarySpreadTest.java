@@ -42,8 +42,8 @@ class PrimarySpreadTest {
         }
         int fewest = fewestFailovers(new ArrayList<>());
         int steps = failOverUntilRest();
-        // The operator takes the shortest chain of failovers first, which can make a later chain longer. Seed 20263357
-        // takes 3 steps instead of 2.
+        // The operator may need up to twice the fewest failovers that spread the primaries. It chooses greedily, and an
+        // early choice can cost more failovers later. Seed 20263357 takes 3 instead of 2.
         assertTrue(steps <= (fewest >= IMPOSSIBLE ? 0 : 2 * fewest), steps + " failovers instead of " + fewest);
         assertEquals(fewest < IMPOSSIBLE, isSafe(primaries()));
     }

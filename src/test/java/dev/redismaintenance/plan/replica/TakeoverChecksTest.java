@@ -146,7 +146,10 @@ class TakeoverChecksTest {
         }
     }
 
-    /** The usual order of an upgrade is replicas first. */
+    /**
+     * An upgrade usually updates the replicas first. A handover would then make the old primary the replica of a newer
+     * Redis, whose full sync it cannot load.
+     */
     @Test
     void a_redis_gets_no_newer_primary_that_it_could_not_follow_unless_the_request_says_that_it_comes_back_updated() {
         Story slots = on(Flavour.REDIS_7, SMALL, "cache-0");

@@ -25,8 +25,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Tests how function libraries return to a node. The planner decides each step from a new observation alone, as after a
- * restart of the operator.
+ * Tests how the operator restores the Redis function libraries of a node. The planner decides each step only from the
+ * servers' present state, as after a restart of the operator.
  */
 class FunctionLibraryRestorerTest {
     private static final Map<String, String> BOTH = Map.of("carts", "code", "sums", "code");

@@ -25,7 +25,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The slots of cache-0 move to cache-1 and cache-2, and back. */
+/**
+ * Tests when the operator pauses a slot migration, for example because a pod is terminating. The slots of cache-0 move
+ * to cache-1 and cache-2, and back.
+ */
 class MigrationPauseTest {
     private static Story beforeTheMove(int replicas) {
         Story story = Story.of(Topology.of(3, replicas, 0), Flavour.REDIS_8, Timing.PROMPT, "cache-0");

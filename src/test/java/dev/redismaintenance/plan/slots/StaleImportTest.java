@@ -21,7 +21,10 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** A new operator process finds an import task. The slots 6000-6010 of cache-1 have moved to cache-0. */
+/**
+ * Tests which leftover import tasks of Redis's atomic slot migration a restarted operator cancels. In all cases, the
+ * slots 6000-6010 have already moved from cache-1 to cache-0.
+ */
 class StaleImportTest {
     private final Story story = Story.of(Topology.of(3, 0, 0), Flavour.REDIS_8, Timing.PROMPT, "cache-1")
             .enters();

@@ -7,7 +7,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** Compares the result of a cell with the result of its {@link Control}, and gives the verdict on the cell. */
+/**
+ * Decides whether a failure did more harm during a maintenance than without the operator. The {@link Cell} is the test
+ * case with the maintenance, and its {@link Control} is the same failure without the operator.
+ */
 record Comparison(Cell cell, CellRun.Result maintained, Control.Result control) {
     static final String NOT_WORSE = "not worse";
     static final String ANNOUNCED = "announced: ";

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Runs the failure of a cell in a cluster without the operator, as the baseline for that cell. Cells with equal
- * controls share one run of the control.
+ * Runs a failure in a cluster without the operator. The result is the baseline for a {@link Cell}, which is a test case
+ * with the same failure during a maintenance. Cells that need the same baseline share one run.
  *
  * @param deleted the pods that are deleted before the failure, one after the other
  * @param victim the server that fails, or empty if the cell tests a load without a failure
@@ -18,12 +18,16 @@ record Control(Setup setup, Failure failure, List<String> deleted, Optional<Posi
     private static final Duration UNDER_LOAD = Duration.ofSeconds(10);
 
     /**
-     * Identifies the victim by its shard and role, which are the same as in the cell. If the cell had a handover, the
-     * victim in the control is therefore another pod.
+     * Identifies the failing server by its shard and role, so that the runs with and without the operator lose the same
+     * role. The pod name would not do: after a handover, another pod is the primary.
      */
     record Position(int shard, boolean primary) {}
 
-    /** @param failsOver whether the victim was a primary with a replica */
+    /**
+     * The result of the run without the operator.
+     *
+     * @param failsOver whether the failing server was a primary with a replica
+     */
     record Result(Outcome outcome, boolean failsOver) {}
 
     Result run(ClusterUnderTraffic trial) {
@@ -64,8 +68,8 @@ record Control(Setup setup, Failure failure, List<String> deleted, Optional<Posi
     }
 
     /**
-     * Returns the pod that has this role in this shard. Without a maintenance, the shard may have no such pod. The
-     * victim is then the spare node, or else the only server of the shard.
+     * Returns the pod that has this role in this shard, or empty if the shard has no such pod. For example, a shard may
+     * have a replica only while a maintenance lends it one.
      */
     private Optional<String> withRole(ClusterUnderTraffic trial, Position position) {
         Optional<String> primary = trial.primaryOf(position.shard());

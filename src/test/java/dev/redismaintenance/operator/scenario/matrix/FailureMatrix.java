@@ -15,9 +15,12 @@ import java.util.concurrent.Executors;
 import java.util.regex.Pattern;
 
 /**
- * Runs the failure matrix for {@code make failure-matrix}. {@code CELLS} is a regular expression that chooses lines of
- * {@link Cells}, and {@code AT_ONCE} is the number of cells that run at a time. A run of all cells writes the page with
- * the results. With {@code UPDATE_PAGE=true}, a run of some cells rewrites only their rows of that page.
+ * Runs the failure matrix for {@code make failure-matrix}. Each cell of the matrix is a test case that causes one
+ * failure at one moment of a maintenance.
+ *
+ * <p>{@code CELLS} is a regular expression that chooses lines of {@link Cells}, and {@code AT_ONCE} is the number of
+ * cells that run at a time. A run of all cells writes the page with the results. With {@code UPDATE_PAGE=true}, a run
+ * of some cells rewrites only their rows of that page.
  */
 public final class FailureMatrix {
     static final String OWN_NETWORK = "matrix.own-network";

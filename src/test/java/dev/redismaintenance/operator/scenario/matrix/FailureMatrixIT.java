@@ -12,12 +12,13 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 
 /**
- * Runs a few cells of the failure matrix. The cells run in parallel, because they mostly wait. {@link FailureMatrix}
- * runs all cells.
+ * Runs a few of the test cases ("cells") that cause a failure during a maintenance. They run in parallel, because they
+ * mostly wait. {@link FailureMatrix} runs all cells.
  */
 class FailureMatrixIT {
     /**
-     * A replica takes over in each of these cells, so no cell has to wait until the time limit for a failover expires.
+     * The test cases, chosen to be fast: in each of them a replica takes over, so the test never has to wait for a
+     * failover that does not come.
      */
     static final List<Cell> CELLS = Stream.of(
                     "handover      replica source     frozen         running none 1 3 valkey:9.1 1",

@@ -19,14 +19,15 @@ import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.util.JedisClusterCRC16;
 
 /**
- * Tests a failure of the source after {@code MIGRATE} has moved a key, but before the key's slot is closed. A cell of
- * the failure matrix hits that moment only by chance, so this test opens the slot and moves the key itself.
+ * Tests that no key is lost if a primary fails in the middle of migrating a slot: {@code MIGRATE} has moved a key to
+ * the target, but the target does not own the slot yet. A failure hits that moment only by chance, so this test starts
+ * the slot's migration and moves the key itself.
  */
 class ForgottenOpenSlotIT {
     private static final String SUCCESSOR = "cache-4";
     /**
-     * The slots from FIRST to LAST go to the second target, so the operator has not begun to move them when it is
-     * killed.
+     * The test migrates one key of the slots from FIRST to LAST itself. The operator would move these slots late, to
+     * the second of two target primaries, so it has not touched them when the test kills it.
      */
     private static final int FIRST = 10_800;
 

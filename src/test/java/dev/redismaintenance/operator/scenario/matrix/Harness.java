@@ -12,7 +12,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Runs cells with their controls. Any number of threads may use it at a time. */
+/**
+ * Runs each failure test ({@link Cell}) twice: during a maintenance, and without the operator as a baseline. This class
+ * is thread-safe.
+ */
 final class Harness implements AutoCloseable {
     private final Ground ground = new Ground(ClusterUnderTraffic.MACHINES + 2 * Cells.OF_WORKERS.size());
     private final Map<Control, CompletableFuture<Control.Result>> controls = new ConcurrentHashMap<>();
@@ -27,7 +30,7 @@ final class Harness implements AutoCloseable {
         }
     }
 
-    /** Returns the directory that has the servers' logs and a timeline for each cell and control. */
+    /** Returns the directory that has the servers' logs and a timeline of each test run. */
     Path logs() {
         return logs;
     }
@@ -52,15 +55,15 @@ final class Harness implements AutoCloseable {
     }
 
     /**
-     * Runs a cell that maintains whole workers. Each such cell has its own workers, because their cordon would affect
-     * the pods of other cells.
+     * Runs a test case that puts whole workers into maintenance. Each such case has its own workers, because their
+     * cordon would affect the pods of cases that run in parallel.
      */
     private CellRun.Result maintainWorkers(Cell cell, Path directory) {
         List<String> layout = new ArrayList<>(ground.kubelet.nodes());
         int own = ClusterUnderTraffic.MACHINES + 2 * Cells.OF_WORKERS.indexOf(cell);
         List<String> workers =
                 List.copyOf(layout.subList(own, own + (cell.moment() == Cell.Moment.BETWEEN_FAILOVERS ? 1 : 2)));
-        // The indexes 1 and 2 are the ordinals of the pods in WorkerCellRun.SOURCES.
+        // Put the primaries cache-1 and cache-2 (WorkerCellRun.SOURCES) on the workers that go into maintenance.
         layout.set(1, workers.get(0));
         layout.set(2, workers.get(workers.size() - 1));
         try (ClusterUnderTraffic trial =

@@ -65,7 +65,7 @@ final class HeldHandover {
                 .join();
     }
 
-    /** Lets the operator's call return. */
+    /** Unblocks the operator, whose {@code CLUSTER FAILOVER} call this class has kept from returning. */
     void release() {
         released.countDown();
     }

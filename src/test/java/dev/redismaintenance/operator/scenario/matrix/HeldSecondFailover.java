@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
  * the operator's request rests on facts from before the failure.
  */
 final class HeldSecondFailover {
-    /** The replicas that the operator has chosen. */
+    /** The replicas that the operator has chosen to promote in the first and in the second shard. */
     record Replicas(String first, String second) {}
 
     private final ClusterUnderTraffic trial;
@@ -53,12 +53,12 @@ final class HeldSecondFailover {
         return new Replicas(first.join(), held);
     }
 
-    /** Lets the request reach the server. */
+    /** Lets the operator's blocked {@code CLUSTER FAILOVER} reach the server. */
     void release() {
         send.complete(true);
     }
 
-    /** Discards the request, as the end of the operator's process does. */
+    /** Discards the operator's blocked {@code CLUSTER FAILOVER}, as if the operator had died before sending it. */
     void drop() {
         send.complete(false);
     }

@@ -26,7 +26,10 @@ final class MatrixPage {
 
     private MatrixPage() {}
 
-    /** Returns the end of the sentence about a run that has just finished. */
+    /**
+     * Describes the duration, commit and machine of the finished test run, for the documentation page. The caller puts
+     * a subject such as "The cells " in front of the text.
+     */
     static String describe(int controls, int atOnce, Duration took) {
         return String.format(
                 Locale.ROOT,
@@ -40,8 +43,8 @@ final class MatrixPage {
     }
 
     /**
-     * Returns the page with these results. The other cells keep their rows, and the summary still describes the earlier
-     * runs that produced those rows.
+     * Returns the documentation page with new table rows for these results. Test cases ("cells") that did not run this
+     * time keep their rows, and the summary still describes the earlier runs that produced those rows.
      *
      * @param chosen the regular expression that has chosen the cells
      * @param run the description of this run, from {@link #describe}
@@ -72,8 +75,8 @@ final class MatrixPage {
     }
 
     /**
-     * Adds a paragraph about this run to the summary, in place of the paragraph about an earlier run of the same cells.
-     * The first paragraph of the summary has the counts, and is left out of the result.
+     * Returns the page's summary with a new paragraph about this test run. An older paragraph with the same opening is
+     * dropped. So is the first paragraph, which has the totals, because the caller computes them again.
      */
     private static String withLaterRun(String summary, String opening, String run) {
         Stream<String> kept =
@@ -109,7 +112,7 @@ final class MatrixPage {
                 .collect(Collectors.joining("", "\n### " + heading + "\n\n" + HEAD, ""));
     }
 
-    /** Returns the beginning of the cell's row. */
+    /** Returns the first columns of a Markdown table row, which identify the test case. */
     static String columns(Cell cell) {
         return "| " + String.join(" | ", cell.words()) + " | ";
     }

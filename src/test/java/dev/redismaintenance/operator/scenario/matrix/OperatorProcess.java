@@ -48,8 +48,8 @@ final class OperatorProcess implements AutoCloseable {
     }
 
     /**
-     * Starts the operator as a separate process, which {@link #close} ends with SIGKILL. In an orderly shutdown, the
-     * operator would close the open slots.
+     * Starts the operator as a separate process, which {@link #close} ends with SIGKILL. An orderly shutdown would not
+     * do, because the operator would first complete the half-migrated slots that the test wants to leave behind.
      */
     void startKillable() {
         close();

@@ -14,15 +14,17 @@ import org.awaitility.Awaitility;
 import redis.clients.jedis.HostAndPort;
 
 /**
- * Causes the failure of one server, the victim, and later brings that server back. A cell and its control both use this
- * class, so their failures are the same.
+ * Causes the failure of one server, the victim, and later brings that server back. The test runs with and without the
+ * operator both use this class, so their failures are the same.
  */
 final class Outage {
-    /** Asynchronous replication can lose what a primary has acknowledged this long before it fails. */
+    /**
+     * Replication is asynchronous, so a failing primary can lose the writes that it acknowledged in this last period.
+     */
     static final Duration REPLICATION_LAG = Duration.ofSeconds(1);
     /**
-     * A primary that is cut off or has just restarted keeps accepting writes for this long, until it learns its true
-     * state.
+     * How long a primary keeps accepting writes after it was cut off or has restarted, before it notices that it is
+     * isolated or was replaced. These writes can be lost.
      */
     static final Duration UNAWARE =
             ClusterUnderTraffic.NODE_TIMEOUT.multipliedBy(2).plusSeconds(1);
@@ -93,7 +95,7 @@ final class Outage {
         forks.forEach(ProcessHandle::destroyForcibly);
     }
 
-    /** Verifies the failure, and returns whether the cluster serves all slots while it lasts. */
+    /** Waits until the failure has taken effect, and returns whether the cluster still serves all slots. */
     boolean survived() {
         if (failure == Failure.RESTARTED) {
             awaitRestart();

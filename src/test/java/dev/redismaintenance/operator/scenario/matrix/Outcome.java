@@ -7,14 +7,14 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Records the lost data and the outages that clients have found in a cell or a control.
+ * Records the lost data and the outages that clients have found in one run of a failure test.
  *
  * @param lostKeys the keys that were missing at any time
  * @param goneKeys the keys that are still missing at the end
  * @param lostWrites the key of each lost write that is not in {@code lostLastWrites}
- * @param lostLastWrites the key of each lost write that the victim had acknowledged around its failure
- * @param servesDuring whether all slots were served while the victim was down
- * @param servesAfter whether all slots were served after the victim was back
+ * @param lostLastWrites the key of each lost write that the failing server had acknowledged around its failure
+ * @param servesDuring whether all slots were served while the failing server was down
+ * @param servesAfter whether all slots were served after that server was back
  */
 record Outcome(
         Set<String> lostKeys,
@@ -24,7 +24,7 @@ record Outcome(
         boolean servesDuring,
         boolean servesAfter) {
 
-    /** The ways in which a cell can be worse than its control. */
+    /** The ways in which a failure during a maintenance can be worse than the same failure without the operator. */
     enum Harm {
         KEYS,
         /** The keys were missing while the operator was stopped, and are there at the end. */
@@ -33,7 +33,7 @@ record Outcome(
         LAST_WRITES,
         DOWN_DURING,
         DOWN_AFTER,
-        /** The slots return only after a person has raised {@code maxmemory}. */
+        /** After the maintenance, the slots move back to their primary only once a person raises {@code maxmemory}. */
         RETURN_REFUSED
     }
 
@@ -50,11 +50,12 @@ record Outcome(
     }
 
     /**
-     * Returns the ways in which this outcome is worse than the control's outcome. The method compares which keys have
-     * lost data. It ignores the number of lost writes, because that number depends on the length of a run.
+     * Returns the ways in which this outcome is worse than {@code control}, the same failure without the operator. The
+     * method compares which keys have lost data. It ignores the number of lost writes, because that number depends on
+     * the length of a run.
      *
-     * @param controlFailsOver whether a replica replaces the victim in the control. If so, the victim's last writes
-     *     survive there only by chance, and are not compared.
+     * @param controlFailsOver whether a replica replaces the failed primary in the run without the operator. If so,
+     *     that primary's last writes survive only by chance, and are not compared.
      */
     Set<Harm> worseThan(Outcome control, boolean controlFailsOver) {
         Set<String> damaged = Set.copyOf(control.lostWrites);

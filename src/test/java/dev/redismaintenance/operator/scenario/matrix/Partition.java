@@ -40,7 +40,8 @@ final class Partition implements AutoCloseable {
             rules.add("-s " + server + " -d " + other);
             rules.add("-s " + other + " -d " + server);
         }
-        // MIGRATE ignores bind-source-addr, so only their content distinguishes its packets from those of a client.
+        // The connection of MIGRATE ignores bind-source-addr, so it comes from 127.0.0.1 like a client's. The rule
+        // therefore recognises its packets by the command RESTORE-ASKING, which MIGRATE sends to the target.
         migrateTargets.forEach(
                 target -> rules.add("-s 127.0.0.1 -d " + target + " -m string --algo bm --string RESTORE-ASKING"));
         return new Partition(rules);

@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests a new operator that starts while the source of a migration is frozen. The failure matrix does not cover this
- * case, because its operator either runs or is stopped during the whole failure.
+ * Tests an operator that starts while a primary is frozen in the middle of migrating its slots away.
+ * {@link FailureMatrix} does not cover this, because there the operator never starts during a failure.
  */
 class StalledSourceIT {
     private final Cell cell = Cell.parse("atomic-redis slots source frozen stopped aof 1 3 redis:8.8 1");

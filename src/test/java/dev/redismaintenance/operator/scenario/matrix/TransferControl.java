@@ -53,7 +53,10 @@ final class TransferControl {
                 && info.lines().anyMatch(line -> line.contains(spare) && !line.contains("online"));
     }
 
-    /** Returns the primary that exchanges slots with the source. */
+    /**
+     * Waits until a slot migration from or to the pod in maintenance is under way, and returns the primary at the other
+     * end.
+     */
     String awaitMigration(int slotsOfSourceBefore) {
         Moment method = trial.setup.slotMethod();
         if (method == Moment.KEY_BY_KEY) {

@@ -17,7 +17,10 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
-/** Runs a cell that maintains the workers of two primaries. Each maintenance has the name of its worker. */
+/**
+ * Runs a failure test in which the workers of two primaries go into maintenance. Each maintenance has the name of its
+ * worker.
+ */
 final class WorkerCellRun implements AutoCloseable {
     private static final List<String> SOURCES = List.of(ClusterUnderTraffic.SOURCE, "cache-2");
 
@@ -42,7 +45,8 @@ final class WorkerCellRun implements AutoCloseable {
         operator.start();
         workers.forEach(worker -> maintenances.on(worker, null, spec -> {
             spec.setNodeName(worker);
-            // Replicas stay in their shards, so that the victim has a counterpart in the control.
+            // Keep the operator from moving replicas between shards. The run without the operator must be able to fail
+            // a server with the same shard and role.
             spec.setEvictHaReplica(false);
         }));
         String victim = cell.moment() == Moment.BETWEEN_FAILOVERS ? victimBetweenFailovers() : victimAfterRelease();

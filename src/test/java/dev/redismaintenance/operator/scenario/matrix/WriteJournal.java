@@ -43,7 +43,7 @@ final class WriteJournal implements AutoCloseable {
         }
     }
 
-    /** Returns the slots of the lists, which are spread evenly. */
+    /** Returns the hash slots of the Redis lists that this class writes to. They are spread evenly over all slots. */
     static List<Integer> slots() {
         return IntStream.range(0, LISTS)
                 .mapToObj(i -> (2 * i + 1) * SlotKeys.SLOTS / (2 * LISTS))

@@ -46,7 +46,7 @@ class FailingPrimaryIT {
         "valkey:9.1, NEVER_STARTS"
     })
     void the_replica_takes_over_and_keeps_the_keys_whether_or_not_it_is_in_maintenance(String image, Failure failure) {
-        // nothing is saved, not even the copy that a replica receives
+        // The servers write nothing to disk, not even during a full sync, so a restarted server is empty.
         scene = new Scene(
                 image,
                 spec -> spec.args("--save", "", "--repl-diskless-load", "swapdb", "--cluster-node-timeout", "2000"));

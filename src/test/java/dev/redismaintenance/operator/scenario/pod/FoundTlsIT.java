@@ -15,7 +15,10 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Tests maintenances that have no connection settings. The servers are real, and require a client certificate. */
+/**
+ * Tests that the operator finds the TLS certificates by itself when a maintenance has no connection settings. The
+ * servers are real, and require a client certificate.
+ */
 class FoundTlsIT {
     private static void replaceCertificates(Scene scene) {
         // The certificates are created before the edit. keytool starts two JVMs, which can exceed the time limit of an

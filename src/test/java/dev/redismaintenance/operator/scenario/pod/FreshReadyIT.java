@@ -23,14 +23,14 @@ import redis.clients.jedis.Jedis;
  */
 class FreshReadyIT {
     /**
-     * This limit shows that the operator's check of every second has noticed the change, and not only its full
-     * reconciliation of every minute. The limit is no test of speed: the reconciliation after the check took 0.2 s on
-     * two idle cores, and 0.8 s beside 16 busy threads.
+     * The time in which Ready must turn False. The operator probes the servers every second, and reconciles fully every
+     * minute. Meeting this limit proves that the probe has noticed the change. The limit is generous: the reaction took
+     * 0.2 s on two idle cores, and 0.8 s beside 16 busy threads.
      */
     private static final Duration IN_TIME = Duration.ofSeconds(5);
     /**
-     * The limit for a server that does not answer. The operator waits for that server, which takes 6 seconds in all on
-     * an idle machine.
+     * The time in which Ready must turn False after a server has stopped answering. The operator first waits for a
+     * reply, so it needs 6 seconds on an idle machine.
      */
     private static final Duration SILENT = Duration.ofSeconds(15);
 
@@ -47,7 +47,8 @@ class FreshReadyIT {
         scene.startOperator(Pace.DEFAULT);
         scene.maintenances.on("patch", "cache-1");
         scene.maintenances.awaitReady("patch", Reason.InMaintenance);
-        // the operator writes the status, and then observes once more
+        // The operator reconciles once more after writing the status. Wait for that to pass, or it could notice the
+        // test's failure in place of the periodic probe.
         Awaitility.await().pollDelay(Duration.ofSeconds(4)).until(() -> true);
         scene.maintenances.awaitReady("patch", Reason.InMaintenance);
     }
@@ -88,7 +89,7 @@ class FreshReadyIT {
         awaitNotReady();
     }
 
-    /** A worker that loses power does not close its connections. */
+    /** Freezes the server to imitate a power loss of its worker, which leaves the TCP connections open. */
     @Test
     void the_last_other_copy_falls_silent() {
         enter("valkey:9.1");
@@ -115,7 +116,7 @@ class FreshReadyIT {
         scene.maintenances.awaitReady("patch", Reason.InMaintenance);
     }
 
-    /** An edited copy of a snapshot and an annotation on a pod do not affect other maintenances. */
+    /** A malformed snapshot ConfigMap and a malformed pod annotation must not block a new maintenance. */
     @Test
     void a_slip_in_one_snapshot_or_note_keeps_no_other_maintenance_waiting() {
         enter("valkey:9.1");

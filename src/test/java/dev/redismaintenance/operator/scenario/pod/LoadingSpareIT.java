@@ -16,8 +16,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Tests that the operator waits for a spare that needs seconds to load its copy, and detaches the spare again if the
- * maintenance ends meanwhile.
+ * Tests a maintenance that attaches a spare node to a shard as a temporary replica, when the full sync takes seconds.
+ * The operator must wait for the sync, and must detach the spare again if the maintenance ends meanwhile.
  */
 class LoadingSpareIT {
     private final Ground ground = new Ground();

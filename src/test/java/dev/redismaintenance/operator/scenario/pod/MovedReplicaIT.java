@@ -56,7 +56,7 @@ class MovedReplicaIT {
         ground.close();
     }
 
-    /** The first two shards have both copies on one worker each, and the third shard has them on a third worker. */
+    /** Creates three shards with a bad placement: each primary shares its worker with its own replica. */
     private RedisCluster cluster(String image) {
         return cluster(image, "worker-2", "worker-3");
     }
@@ -168,7 +168,8 @@ class MovedReplicaIT {
     void the_pasted_swap_moves_its_second_replica_only_when_the_first_is_in_sync(String image) throws Exception {
         try (RedisCluster cluster = cluster(image)) {
             long keys = cluster.keys();
-            // The delay exceeds the five seconds after which a replica migrates to an orphaned primary.
+            // Redis itself moves a surplus replica to a primary that has had none for five seconds. The sync is delayed
+            // for longer, so that such an unwanted move would have time to happen.
             delayCopies(cluster, "cache-1", 8);
             Process shell = paste(cluster, image, advice());
 

@@ -28,9 +28,9 @@ class OwnersChangesIT {
     private static final String POD = "cache-4";
 
     /**
-     * With {@code noted} false, the test deletes the annotation in which the operator has noted the joined node. The
-     * annotation is also missing after a removal while no operator ran. Only the server's epoch then shows that the
-     * server was a member.
+     * The operator must not rejoin a node that a person has removed. It recognises a former member by an annotation on
+     * the NodeMaintenance, or else by the server's cluster epoch. With {@code noted} false, the test deletes the
+     * annotation, so that only the epoch is left.
      */
     @ParameterizedTest(name = "{0}, reset {1}, note {2}")
     @CsvSource({"redis:7.0, SOFT, false", "valkey:9.1, SOFT, false", "valkey:9.1, HARD, true"})

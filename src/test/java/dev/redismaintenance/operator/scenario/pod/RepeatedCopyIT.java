@@ -26,7 +26,7 @@ class RepeatedCopyIT {
             scene.maintenances.awaitReady("patch", Reason.InMaintenance);
             try (Jedis primary = scene.cluster.jedis("cache-4");
                     Jedis replica = scene.cluster.jedis("cache-1")) {
-                // a copy then takes a second and a half, and the server answers between its keys
+                // Slow the replica's loading of a full sync down to 1.5 seconds, and let it answer clients meanwhile.
                 replica.configSet("key-load-delay", String.valueOf(1_500_000 / primary.dbSize()));
                 replica.configSet("loading-process-events-interval-bytes", "1024");
                 primary.configSet(LIMIT, "replica 100kb 0 0");

@@ -23,7 +23,7 @@ import redis.clients.jedis.Jedis;
 class RestrictedUserIT {
     private static final String USER = "_operator";
 
-    /** The rules of valkey-operator 0.5. */
+    /** The ACL rules that valkey-operator 0.5 gives its own user. */
     private static final String RULES =
             "+@connection +info +role +config|get +config|set +acl|load +acl|getuser +acl|users +cluster|myid "
                     + "+cluster|myshardid +cluster|info +cluster|nodes +cluster|meet "

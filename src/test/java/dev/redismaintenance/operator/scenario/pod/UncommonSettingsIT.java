@@ -45,7 +45,7 @@ class UncommonSettingsIT {
         scene.maintenances.awaitGone("patch");
     }
 
-    /** The third copy of each shard is at a second site, and is not to be promoted. */
+    /** Each shard has a second replica at another site, with {@code cluster-replica-no-failover yes}. */
     @Test
     void replicas_that_their_owner_keeps_from_promotion_do_not_take_over() {
         scene = new Scene("redis:7.0", spec -> spec.replicasPerPrimary(2).pods(UncommonSettingsIT::secondSite))
@@ -81,7 +81,7 @@ class UncommonSettingsIT {
         thereAndBack();
     }
 
-    /** A proxy forwards the announced ports to the servers. */
+    /** Imitates servers behind a proxy: they announce the proxy's port to clients, and do not listen on it. */
     @Test
     void ports_that_are_announced_to_clients_and_at_which_no_server_listens() {
         scene = new Scene("valkey:9.1");

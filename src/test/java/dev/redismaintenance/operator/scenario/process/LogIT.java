@@ -17,7 +17,10 @@ import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The packaged operator logs a user's text safely, in a locale that knows only ASCII. */
+/**
+ * Tests that the packaged operator escapes control characters in a user's text, so that nobody can forge log lines.
+ * Other Unicode characters must survive even in an ASCII locale.
+ */
 class LogIT {
     private static final String CONTROLS = new String(new int[] {0x1b, 0x7f, 0x9b, 0x2028, 0x202e}, 0, 5);
     private static final String REASON = "カーネル更新\r\nforged" + CONTROLS;
@@ -31,7 +34,7 @@ class LogIT {
     @ValueSource(booleans = {false, true})
     void a_reason_is_logged_in_utf8_on_one_line_with_its_control_characters_escaped(boolean json) throws Exception {
         assertTrue(OperatorProcess.available(), "the operator is not packaged: mvn package");
-        // at DEBUG the framework writes whole resources
+        // At level DEBUG, the operator SDK logs whole resources, including the user's text.
         Map<String, String> environment = Map.of(
                 "LC_ALL",
                 "C",

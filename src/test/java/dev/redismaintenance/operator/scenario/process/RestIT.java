@@ -92,8 +92,9 @@ class RestIT {
     }
 
     /**
-     * Requests a maintenance of the pod that has taken over from cache-0, and checks that the request fails for good.
-     * That pod has the only other copy of the shard, so its maintenance would become safe once cache-0 is back.
+     * Requests a maintenance that the operator must refuse, because the pod has the only copy of its shard while
+     * cache-0 is in maintenance. Checks that the REST API reports the request as failed. A request that kept waiting
+     * would start unexpectedly once cache-0 is back.
      */
     private static void aRefusalIsFinal(Scene scene, Curl editor) {
         String other = ON.replace("/1/", "/4/");

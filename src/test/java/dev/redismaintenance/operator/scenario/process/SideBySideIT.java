@@ -34,7 +34,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Runs the packaged operator beside the operator of an earlier commit, as during an upgrade or a rollback. */
 class SideBySideIT {
     private static final String WORKER = "worker-2";
-    /** This version forbids the promotion of a node in maintenance. Later versions do not. */
+    /**
+     * A commit of this operator that sets {@code cluster-replica-no-failover yes} on a server in maintenance. Later
+     * versions do not.
+     */
     private static final String BANS_PROMOTION = "498532b";
 
     enum Version {

@@ -8,7 +8,10 @@ import dev.redismaintenance.operator.support.Scene;
 import dev.redismaintenance.plan.Reason;
 import org.junit.jupiter.api.Test;
 
-/** {@code giveUpWhenRefused} on real servers; all cases are in {@link GivingUpTest}. */
+/**
+ * Tests on real servers that a refused maintenance with {@code giveUpWhenRefused} does not begin later, when it would
+ * be safe. {@link GivingUpTest} has more cases.
+ */
 class GivingUpIT {
 
     @Test

@@ -13,9 +13,15 @@ import dev.redismaintenance.plan.Reason;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Checks which worker counts as gone for a maintenance that uses the snapshot of another maintenance. */
+/**
+ * Tests two maintenances of one pod, which share one snapshot (the record of the original roles). After the first
+ * maintenance ends, the safety checks must still assume that the pod's worker can go down at any moment.
+ */
 class SharedSnapshotIT {
-    /** The primary cache-1 shares worker-2 with cache-3. Its replica cache-4 is the last copy while that worker may go down. */
+    /**
+     * The maintenance of cache-3 allows worker-2 to go down, and the primary cache-1 runs there too. The operator must
+     * therefore refuse a maintenance of cache-4, the only replica of cache-1.
+     */
     @Test
     void its_worker_still_counts_as_gone_after_the_pod_is_deleted_and_the_operator_restarts() {
         try (Scene scene = new Scene("valkey:9.1")) {

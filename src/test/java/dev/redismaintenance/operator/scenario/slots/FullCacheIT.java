@@ -100,8 +100,8 @@ class FullCacheIT {
     }
 
     /**
-     * The operator refuses this maintenance without observing the pod, so the refusal must not change what the status
-     * says about the pod.
+     * The operator refuses an override of the memory check before it reads the pod's state. The refusal must therefore
+     * keep what the status already says about the pod, and must not claim that the pod is missing.
      */
     @ParameterizedTest
     @ValueSource(strings = "valkey:9.1")

@@ -22,7 +22,10 @@ import org.junit.jupiter.api.Test;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.exceptions.JedisDataException;
 
-/** The small file system of cache-1 fills up. The operator leaves the server alone as long as it serves. */
+/**
+ * Tests maintenances of the primary cache-0 while its disk is full. The operator hands over to a replica if there is
+ * one. Otherwise it leaves the server untouched, and reports the full disk.
+ */
 class FullDiskIT {
     private static final String KEY = "{06S}full";
 

@@ -9,7 +9,10 @@ import java.time.Duration;
 import org.junit.jupiter.params.ParameterizedTest;
 import redis.clients.jedis.Jedis;
 
-/** The servers have save points that are never reached, and no append-only file. */
+/**
+ * Tests that servers which crash after a slot migration restart with the right keys. They have only RDB files and do
+ * not reach a save point by themselves, so the operator has to make them save.
+ */
 class SavedKeysIT {
     @ParameterizedTest
     @Variants({"redis:7.0", "valkey:9.1", "redis:8.8"})

@@ -23,8 +23,8 @@ import java.util.stream.Stream;
  */
 final class Administrator implements Oracle {
     /**
-     * The seconds within which a refusal must name the empty replica. The webhook's first refusals only say that a
-     * maintenance starts.
+     * The seconds after which the webhook's refusal to evict a primary must mention that its replica has restarted
+     * empty. The first refusals only say that a maintenance starts.
      */
     private static final int NAMED_WITHIN = 30;
 
@@ -83,8 +83,9 @@ final class Administrator implements Oracle {
     }
 
     /**
-     * Follows the first advice in a refusal of the webhook or in a status. Without any advice, the administrator
-     * removes the PodDisruptionBudgets, or else repairs the crashing servers, or else cancels all requests.
+     * Unblocks a stuck test case by following the first advice in the operator's messages. Without any advice, the
+     * administrator removes the PodDisruptionBudgets, or else repairs the crashing servers, or else cancels all drains,
+     * updates and maintenances.
      */
     void act() {
         List<WebhookAnswerLog.Held> held = refusals.held();
@@ -104,7 +105,10 @@ final class Administrator implements Oracle {
                 + done.or(this::removeBudgets).or(this::repairServers).orElseGet(this::cancel));
     }
 
-    /** Returns the refusal, followed by the status to which the refusal refers for the next step. */
+    /**
+     * Returns the text that a user would read: the webhook's refusal, plus the status of the maintenance that the
+     * refusal points to.
+     */
     private String read(WebhookAnswerLog.Held held) {
         return held.message()
                 + NEXT_STEP
@@ -150,7 +154,8 @@ final class Administrator implements Oracle {
             return Optional.of("maxmemory is raised");
         }
         if (message.contains("VolumeBound") && message.toLowerCase(Locale.ROOT).contains("add a replica")) {
-            // The simulated administrator has no further pod to add as a replica, and therefore cancels the requests.
+            // The operator advises adding a replica, but the simulation has no further pod. The administrator therefore
+            // cancels all drains, updates and maintenances.
             return Optional.of(cancel());
         }
         if (cluster.volumes == Volumes.LOCAL
@@ -166,8 +171,9 @@ final class Administrator implements Oracle {
     }
 
     /**
-     * Follows the advice to give up the keys of a lost node. The administrator does this only if the pod has lost its
-     * files although the operator had not released the pod.
+     * Follows the operator's advice to give up the keys of a lost node, with {@code CLUSTER FORGET} and
+     * {@code --cluster fix}. The administrator does this only if the loss is not the operator's fault, so that the test
+     * hides no bug.
      */
     private Optional<String> giveUpSlots() {
         for (NodeMaintenance m : run.maintenances()) {
@@ -250,8 +256,9 @@ final class Administrator implements Oracle {
     }
 
     /**
-     * Follows the advice to set {@code skipShardsRestore}, but only if the operator has not caused the problem. The
-     * status must name a pod that a scale-down has removed, or a pod that has started on its old files.
+     * Follows the operator's advice to end a maintenance without restoring the shards ({@code skipShardsRestore}). So
+     * that this hides no bug, the status must name an outside cause: a pod that a scale-down has removed, or a pod that
+     * has restarted with outdated files on a hostPath.
      */
     private Optional<String> skipRestore() {
         List<String> causes = Stream.concat(

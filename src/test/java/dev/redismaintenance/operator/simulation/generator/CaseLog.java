@@ -31,8 +31,8 @@ final class CaseLog {
     }
 
     /**
-     * Logs the state of the subject if the state has changed. A different duration in the text does not count as a
-     * change.
+     * Logs the state of the subject, unless it equals the state logged last. Durations in the text are ignored in that
+     * comparison, so that a growing wait does not fill the log.
      */
     void tellChange(String subject, String state) {
         String before = latest.put(subject, state);

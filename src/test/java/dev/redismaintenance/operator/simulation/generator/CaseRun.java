@@ -17,7 +17,10 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/** Holds the state of one run of a case: the namespace, the true state of the clusters, and the unfinished events. */
+/**
+ * Holds the state of one run of a random test case: the simulated namespace, the true state of its clusters, and the
+ * unfinished drains, faults and other events.
+ */
 final class CaseRun {
     /**
      * After this many seconds without a change, the operator's reconciliation passes run only every {@link #STRIDE}
@@ -34,7 +37,7 @@ final class CaseRun {
     final CaseLog story = new CaseLog();
     final Findings findings = new Findings(story);
 
-    /** The workers that a tool or a person is servicing. */
+    /** The workers that a simulated tool or person is draining or maintaining right now. */
     final Set<String> serviced = new TreeSet<>();
 
     /** The workers that a tool or a person has cordoned. */
@@ -53,7 +56,9 @@ final class CaseRun {
     boolean failsOpen;
     boolean leaseTaken;
 
-    /** Whether the simulated people have cancelled all their requests. */
+    /**
+     * Whether the simulated administrator has cancelled all drains, updates and maintenances, because they were stuck.
+     */
     boolean cancelled;
 
     private Optional<Integer> firstRequestOverAfter = Optional.empty();
@@ -98,7 +103,10 @@ final class CaseRun {
         namespace.start(activity.then(Activity.once(() -> unfinished--)));
     }
 
-    /** Notes that a request has been granted, or has come to a standstill. */
+    /**
+     * Records when the first drain, update or maintenance of the test case has finished or got stuck. Later calls
+     * change nothing.
+     */
     void requestIsOver() {
         firstRequestOverAfter = firstRequestOverAfter.or(() -> Optional.of(secondsOfEvents()));
     }
@@ -127,7 +135,7 @@ final class CaseRun {
         });
     }
 
-    /** Returns a pause that does not count as a standstill. */
+    /** Returns a deliberate pause. The test does not take the lack of progress in this time for a stuck operator. */
     Activity pause(int seconds) {
         return Activity.once(() -> pausesUntil = Math.max(pausesUntil, story.now() + seconds))
                 .then(Activity.pause(seconds));

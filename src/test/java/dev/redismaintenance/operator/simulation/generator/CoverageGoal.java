@@ -1,8 +1,8 @@
 package dev.redismaintenance.operator.simulation.generator;
 
 /**
- * Lists the situations that the generated cases must reach. The test counts them, because the oracles would also pass
- * if no case ever reached a difficult situation.
+ * Lists the difficult situations that the random test cases must reach. The test counts them, because its checks would
+ * also pass if every case were trivial.
  */
 public enum CoverageGoal {
     HANDOVER,
@@ -16,7 +16,10 @@ public enum CoverageGoal {
     REQUEST_WHILE_POD_IS_AWAY,
     BUDGET_REFUSES,
     POD_OUTSIDE_CLUSTER_ASKED,
-    /** A call of the main webhook has failed, so the fail-closed webhook configuration alone has decided. */
+    /**
+     * A call of the operator's main webhook, which fails open, has failed. Only the second webhook configuration, which
+     * fails closed for selected pods, could still refuse the request.
+     */
     SECOND_CONFIGURATION_DECIDES,
     FAULT_DURING_MAINTENANCE,
     OWNER_ACTS_DURING_MAINTENANCE,

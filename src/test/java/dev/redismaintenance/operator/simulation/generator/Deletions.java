@@ -18,8 +18,9 @@ final class Deletions {
     /** The seconds after which all servers and the operator's caches have noticed a fault or a stopped pod. */
     private static final int CALM = 15;
     /**
-     * The seconds after an election in which Redis may refuse the next failover of the shard. This is four times the
-     * node timeout of the simulated servers, plus the duration of the webhook call.
+     * The seconds after an election in which Redis may refuse another failover of the same shard, so that a deleted
+     * primary cannot hand over. This is four times the node timeout of the simulated servers, plus the duration of the
+     * webhook call.
      */
     private static final int ELECTION_PAUSE = 20 + DelayedCall.PATIENCE;
 
@@ -115,8 +116,8 @@ final class Deletions {
     }
 
     /**
-     * Returns whether the pod can be relied on to keep its copy. A released pod cannot, because it may stop at any
-     * moment.
+     * Returns whether the pod has a working copy of its shard and will stay. A pod with the label {@code drainable}
+     * does not qualify, because the operator has allowed it to stop at any moment.
      */
     private boolean staysWithCopy(TrueCluster cluster, String pod) {
         return !cluster.isBroken(pod) && !namespace.isDrainable(pod) && !namespace.scaledDown.contains(pod);

@@ -12,10 +12,12 @@ final class Events {
     private Events() {}
 
     /**
-     * Starts the requests, the faults and the owner's changes of a run.
+     * Starts the random events of a test case: drains and other requests to stop pods, faults, and manual changes of
+     * the cluster.
      *
-     * @param granted an activity that ends when the first request is over. It ends in the same second with and without
-     *     the operator, so that the faults overlap in the same way in both runs.
+     * @param granted an activity that ends when the first request has finished or got stuck. Some faults wait for it.
+     *     It ends in the same second with and without the operator, so that both runs have the same faults at the same
+     *     time.
      */
     static void draw(CaseRun run, RandomChoices dice, Activity granted) {
         RandomChoices ofRequests = dice.part();
@@ -54,8 +56,8 @@ final class Events {
     }
 
     /**
-     * Returns an activity that waits for a random moment. The moment is either around the start of the first request,
-     * or soon after the first request is over.
+     * Returns an activity that delays a fault or another event until a random moment: either around the start of the
+     * test case's first drain, update or maintenance, or soon after its end.
      */
     private static Activity moment(CaseRun run, RandomChoices dice, Activity granted) {
 

@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Collects what the oracles have found in one case. The case continues after a violation, so that one bug does not hide
- * another bug.
+ * Collects the rule violations of one random test case. The case continues after a violation, so that one bug does not
+ * hide another bug.
  */
 public final class Findings {
     private final Map<Rule, String> violations = new EnumMap<>(Rule.class);

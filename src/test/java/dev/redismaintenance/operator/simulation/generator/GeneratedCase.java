@@ -20,9 +20,9 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Generates a whole test case from a seed, and runs the case twice. The first run has the operator, and all
- * {@link Oracle}s check it. The second run, called the control, has no operator. The operator gets only what it gets in
- * production: resources, pods, workers and the webhook's requests.
+ * Generates a random cluster with drains and faults from a seed, and runs that test case twice. The first run has the
+ * operator, and each {@link Oracle} checks its rules in it. The second run, called the control, has no operator, and
+ * shows what the same events cost without it.
  */
 public final class GeneratedCase {
     /** The seconds within which a replica has replaced a crashed primary. */
@@ -45,16 +45,20 @@ public final class GeneratedCase {
 
     private static final int REST = 20;
     /**
-     * Cases of lower seeds have no deletions, so that the seeds that once found a bug still generate the same cases.
+     * Only seeds from this value on generate pod deletions. Lower seeds that reproduce past bugs thus keep generating
+     * the same test cases.
      */
     private static final long FIRST_SEED_WITH_DELETIONS = 2_000_000;
 
-    /** Cases of lower seeds have no repair of the placement, so that those seeds also still generate the same cases. */
+    /**
+     * Only seeds from this value on generate clusters with the annotation {@code placement}. Lower seeds that reproduce
+     * past bugs thus keep generating the same test cases.
+     */
     private static final long FIRST_SEED_WITH_REPAIR = 3_000_000;
 
     /**
-     * The seconds that the repairs of a case may take. A repair waits five minutes before it uses a spare node, and
-     * each further change takes seconds.
+     * The seconds that the operator may take to spread primaries and replicas over the workers. It waits five minutes
+     * before it uses a spare node, and each further change takes seconds.
      */
     private static final int LONGEST_REPAIR = 500;
 
@@ -88,8 +92,8 @@ public final class GeneratedCase {
                     .forEach(cluster -> placements.put(
                             cluster.name, ofRepair.any(List.of("keep", "failover", "repair", "repair", "repair"))));
         }
-        // A repair takes its first step after 20 seconds, so with this pause the first events often overlap with that
-        // step.
+        // The operator begins to repair a bad placement after 20 seconds. This random pause makes the first drains and
+        // faults often coincide with that repair.
         restBeforeEvents = placements.isEmpty() ? 0 : ofRepair.between(0, 30);
         repairs = new RepairIsSafe(run);
         deleted = new RestartPlacementReplay(run);
@@ -285,8 +289,8 @@ public final class GeneratedCase {
     }
 
     /**
-     * Runs until the operator has had nothing to repair for 40 seconds. The operator reports a needed repair up to 30
-     * seconds after the last change.
+     * Runs until the operator has planned no repair of the placement for 40 seconds. A shorter wait could miss a
+     * repair, because the operator reports one up to 30 seconds after the cluster has changed.
      */
     private void finishRepairs() {
         int idle = 0;
@@ -352,8 +356,9 @@ public final class GeneratedCase {
         for (TrueCluster cluster : run.withShards()) {
             TrueCluster without = control.clusters.get(run.clusters.indexOf(cluster));
             int lost = cluster.servers.keysWithLostWrites();
-            // A destroyed shard ends the operator's run early. The control run continues, and its later events can
-            // bring a pod back to its files. The control's loss at the moment of the early end therefore counts too.
+            // The run with the operator stops early if a shard is destroyed. The run without the operator continues,
+            // and can regain lost writes when a pod returns to the worker that has its files. For a fair comparison,
+            // also take the loss of that run at the moment of the early stop.
             int lostWithout = Math.max(
                     without.servers.keysWithLostWrites(),
                     ended ? 0 : other.lostAtComparison.getOrDefault(without.name, 0));

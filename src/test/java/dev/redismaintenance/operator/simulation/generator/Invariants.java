@@ -17,8 +17,8 @@ record Invariants(CaseRun run) implements Oracle {
 
     @Override
     public void afterStep() {
-        // The operator renews a snapshot with two calls: it stores the new snapshot, and then deletes the old snapshot.
-        // The operator may be killed between the calls, so a replaced snapshot does not count.
+        // The operator renews a snapshot with two calls: it stores the new snapshot, and then deletes the old one. A
+        // kill between the calls leaves both, so this check ignores snapshots that have been replaced.
         List<Snapshot> snapshots = run.namespace.kubernetes.snapshots(InMemoryKubernetes.NAMESPACE);
         Set<String> replaced =
                 snapshots.stream().flatMap(s -> s.record().replaces().stream()).collect(Collectors.toSet());

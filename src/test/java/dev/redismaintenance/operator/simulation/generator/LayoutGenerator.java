@@ -150,9 +150,9 @@ final class LayoutGenerator {
         Optional<String> secret = Optional.of(cluster.name + "-login").filter(name -> own.oneIn(3));
         secret.ifPresent(name -> run.namespace.kubernetes.putSecret(name, Map.of("password", "old")));
         SimulatedStatefulSets.Template template = new SimulatedStatefulSets.Template("v1", own.oneIn(3), secret, false);
-        // In this simulation, the pod names of a second StatefulSet do not begin with that StatefulSet's name. The
-        // fail-closed webhook configuration selects pods by name, and would miss these pods. A cluster is therefore
-        // split only if the main webhook itself fails closed.
+        // Split the cluster into two StatefulSets only if the main webhook fails closed. Otherwise the operator relies
+        // on a second webhook configuration that selects pods by their StatefulSet's name. That would miss the
+        // simulated pods of the second StatefulSet, which are named after the cluster.
         int split = !run.failsOpen && pods.size() > 5 && own.oneIn(2) ? 3 : 0;
         if (split > 0) {
             statefulSet(run, cluster, cluster.name + "-low", rules(own, 0, split), template);

@@ -12,10 +12,13 @@ import java.util.stream.Stream;
 /** Checks {@link Rule#MESSAGES_ARE_CLEAR} for each refusal of the webhook, and for each maintenance that is not ready. */
 record MessagesAreClear(CaseRun run, WebhookAnswerLog refusals) implements Oracle {
 
-    /** The aim is 300 characters. The rest is room for the warning about a deletion, and for the reason. */
+    /**
+     * The most characters that an operator message may have, apart from its commands. The aim is 300, and the rest is
+     * room for additions such as a warning about deleting the pod.
+     */
     private static final int LONGEST = 350;
 
-    /** A shell command ends with the message, or with a full stop that stands apart. */
+    /** Matches a shell command in an operator message, up to " . " or the end of the message. */
     private static final Pattern SHELL_COMMAND = Pattern.compile("(for pod in |kubectl |printf %s).*?( \\. |$)");
 
     private static final Pattern SERVER_COMMAND =
@@ -28,7 +31,7 @@ record MessagesAreClear(CaseRun run, WebhookAnswerLog refusals) implements Oracl
         Stream<String> statuses = run.maintenances().stream()
                 .flatMap(maintenance -> ConditionList.find(maintenance, ConditionType.Ready).stream())
                 .filter(ready -> ready.getStatus() == ConditionStatus.False)
-                // This message is a report: it lists every difference from the snapshot.
+                // Skip the message that lists each role, slot or setting that was not restored. That list can be long.
                 .filter(ready -> !ready.getMessage().contains("not as recorded: "))
                 .map(Condition::getMessage);
         Stream.concat(refusals.held().stream().map(WebhookAnswerLog.Held::message), statuses)

@@ -7,13 +7,14 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Checks {@link Rule#NEEDED_POD_STAYS}. The majority needs no check of its own: replicas do not vote, so the majority
- * remains as long as no running primary stops.
+ * Checks that no pod stops while its shard needs it. That a majority of the primaries stays up needs no check of its
+ * own, because this class already forbids the stop of any running primary with slots.
  */
 final class NeededPodStays implements Oracle {
     /**
-     * The seconds that the operator needs to add a pod to the fail-closed webhook configuration. In the simulation,
-     * this is the lag of the operator's caches plus one periodic check.
+     * The seconds that the operator needs to add a pod to the webhook configuration that fails closed, which protects
+     * the pod even if no operator answers. In the simulation, this is the lag of the operator's caches plus one
+     * periodic check.
      */
     private static final int SELECTION_TIME = 5;
 

@@ -13,13 +13,13 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Checks {@link Rule#NO_NEEDLESS_MIGRATION} and {@link Rule#NO_NEEDLESS_BORROWING}. Each slot migration and each
- * borrowed node is judged when the operator sends the command that begins to copy data.
+ * Checks that the operator copies data only if it has to. It copies data when it migrates slots, or attaches a spare
+ * node to a shard as a temporary replica. This class judges each such copy at its first command.
  */
 final class NoNeedlessCopies implements Oracle {
     /**
-     * The seconds for which a cause still justifies a copy after the cause has ended. The operator decides on a copy
-     * several steps before it sends the first command.
+     * The seconds for which a reason to copy data, such as a broken replica, is still accepted after it has gone away.
+     * The operator decides on a copy several steps before it sends the first command.
      */
     private static final int DECISION_TIME = 15;
 
@@ -31,13 +31,13 @@ final class NoNeedlessCopies implements Oracle {
     private final Map<String, Integer> allowedAt = new HashMap<>();
 
     /**
-     * Maps a replica to the shard to which the servers themselves have moved it. Attaching the replica to that shard
-     * again does not count as borrowing.
+     * Maps a replica to the shard to which Redis itself has moved it (replica migration). If the operator attaches the
+     * replica to that shard again, the check does not report a needless copy.
      */
     private final Map<String, Integer> migratedTo = new HashMap<>();
     /**
-     * The primaries whose slot migration has already been judged. They stay in this set until the slots of each shard
-     * have exactly one owner again.
+     * The primaries whose running slot migration has already been checked, so that each migration is checked only once.
+     * They stay in this set until the slots of each shard have exactly one owner again.
      */
     private final Set<String> migrating = new HashSet<>();
 
@@ -117,8 +117,8 @@ final class NoNeedlessCopies implements Oracle {
         SlotRanges ofTarget =
                 cluster.slotsOf.getOrDefault(cluster.shardOf.getOrDefault(target, TrueCluster.SPARE), SlotRanges.NONE);
         int shard = cluster.servedBy(source);
-        // Slots that return to their shard belong to a migration that has already been judged. The same holds for slots
-        // that the source only keeps for another shard.
+        // Check only slots that leave their own shard. Slots that move back, or move on from a temporary owner, were
+        // checked when they first left.
         boolean returns = slots.intersects(ofTarget) || !slots.intersects(cluster.slotsOf.get(shard));
         if (returns || !migrating.add(source)) {
             return;

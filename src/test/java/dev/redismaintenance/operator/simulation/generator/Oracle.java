@@ -8,7 +8,10 @@ import dev.redismaintenance.memory.Call;
  */
 interface Oracle {
 
-    /** Runs after the activities of a second, after each pass of the operator, and after the servers have advanced. */
+    /**
+     * Runs after each step of a simulated second: after the simulated tools and people have acted, after each
+     * reconciliation by the operator, and after the servers have advanced.
+     */
     default void afterStep() {}
 
     default void afterSecond() {}
@@ -24,7 +27,7 @@ interface Oracle {
      */
     default void beforeStop(TrueCluster cluster, String pod) {}
 
-    /** Runs when nothing has happened for longer than the operator ever waits. */
+    /** Runs when the test case is stuck: nothing has happened for longer than the operator ever waits. */
     default void atStandstill() {}
 
     /** Runs after all faults have been repaired and all maintenances have ended. */

@@ -22,8 +22,8 @@ import java.util.function.Supplier;
  */
 final class OwnerChanges {
     /**
-     * The seconds for which the owner waits until {@code --cluster check} would find no problem. After that time, the
-     * owner drops the change.
+     * The seconds for which the simulated cluster owner waits for a healthy cluster before a change, as
+     * {@code --cluster check} would define it. After that time, the owner drops the change.
      */
     private static final int PATIENCE = 40;
 
@@ -62,7 +62,8 @@ final class OwnerChanges {
     }
 
     /**
-     * Adds a shard. The new node joins before the first request, and gets its slots when the returned activity runs.
+     * Simulates a person who adds a shard. The new node joins the cluster before the first drain or update, and gets
+     * its slots when the returned activity runs.
      */
     private Activity addShard() {
         run.start(scaleUp(this::addNode));
@@ -217,8 +218,8 @@ final class OwnerChanges {
     }
 
     /**
-     * Applies the change to a replica. The owner prefers a replica that has been evicted, because a maintenance may
-     * still be in charge of that replica.
+     * Applies a person's change to a replica. A replica that has been evicted is preferred, because the change can then
+     * collide with that replica's unfinished maintenance.
      */
     private Activity withReplica(Predicate<String> suits, Consumer<String> change) {
         Supplier<Optional<String>> choice = () -> preferred.stream()

@@ -7,13 +7,16 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Checks {@link Rule#OWNERS_LAYOUT_STAYS}. The roles within a shard may differ at the end, because the operator adapts
- * the roles when pods have moved to other workers.
+ * Checks that each node and slot ends in the shard where the cluster's owner has put it. The roles within a shard may
+ * differ, because the operator adapts them when pods have moved to other workers.
  */
 final class OwnersLayoutStays implements Oracle {
     private final CaseRun run;
 
-    /** The pods that a maintenance has covered since a person promoted a replica of their shard. */
+    /**
+     * The pods that have been in maintenance since a person's failover in their shard. The operator is allowed to undo
+     * that failover.
+     */
     private final Set<String> maintained = new HashSet<>();
 
     /** The replicas that the owner has moved, and that lost their files before the other nodes learned of the move. */

@@ -15,14 +15,17 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Checks {@link Rule#REPAIR_IS_SAFE}. When a repair moves a replica, this class also records the replica's new shard in
- * the {@link TrueCluster}, because the owner has asked for the repair.
+ * Checks that the operator does no harm when it spreads primaries and replicas over the workers. When the operator
+ * moves a replica for that purpose, this class records the new shard in the {@link TrueCluster}, so that other checks
+ * accept the move.
  */
 final class RepairIsSafe implements Oracle {
     private final CaseRun run;
     private Optional<ProtectionReports> reports = Optional.empty();
 
-    /** Maps the name of a cluster to the shard whose only replica a repair has taken away. */
+    /**
+     * Maps the name of a cluster to the shard whose only replica the operator has moved away to repair the placement.
+     */
     private final Map<String, Integer> withoutReplica = new HashMap<>();
 
     RepairIsSafe(CaseRun run) {
@@ -35,7 +38,7 @@ final class RepairIsSafe implements Oracle {
         run.story.tell("placement: " + placements);
     }
 
-    /** Returns whether the operator still plans a step of a repair. */
+    /** Returns whether the operator still plans a step to repair the placement of primaries and replicas. */
     boolean hasWork() {
         return reports.stream()
                 .anyMatch(all -> all.names().stream()

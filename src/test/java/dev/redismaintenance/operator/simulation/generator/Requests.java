@@ -59,9 +59,9 @@ final class Requests {
     }
 
     /**
-     * Returns the pause in which a worker or a pod is out of service. Some pauses exceed the two minutes for which the
-     * operator waits for a replica. Long pauses are more frequent with local volumes, because the pods are then down
-     * for the whole pause.
+     * Returns the random pause in which a worker or a pod is out of service. Some pauses exceed the two minutes for
+     * which the operator waits for an absent replica. With local volumes, a replica stays absent for the whole pause,
+     * so those clusters get long pauses more often.
      */
     private Activity outage() {
         boolean local = run.clusters.stream().anyMatch(cluster -> cluster.volumes == Volumes.LOCAL);

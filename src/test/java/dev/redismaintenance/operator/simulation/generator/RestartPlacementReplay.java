@@ -11,9 +11,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Records the worker on which each deleted pod restarts, and repeats that choice in the control run, which has no
- * operator. With a hostPath volume, the worker decides whether the pod finds its files again. That luck must not affect
- * the comparison of the two runs.
+ * Makes each deleted pod restart on the same worker in the runs with and without the operator. A pod with a hostPath
+ * volume finds its files again only on its old worker. That luck must not decide which run loses more data.
  */
 final class RestartPlacementReplay implements Oracle {
     private final CaseRun run;

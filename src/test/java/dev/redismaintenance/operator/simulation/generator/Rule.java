@@ -2,17 +2,23 @@ package dev.redismaintenance.operator.simulation.generator;
 
 /** Lists the rules that the operator must keep. The {@link Oracle}s check every rule in every generated case. */
 public enum Rule {
-    /** No write is lost, every slot has one owner, no memory limit is exceeded, and no maintenances wait in a circle. */
+    /** No write is lost, every slot has one owner, no memory limit is exceeded, and no maintenances deadlock. */
     INVARIANTS,
     /** A pod stops only when its shard can do without it, also while the operator is down. */
     NEEDED_POD_STAYS,
-    /** A deletion or a resize is never refused. A primary hands over first if a replica can take over, and otherwise gets a warning. */
+    /**
+     * The webhook never refuses a deletion or a resize of a pod. A primary hands over first if a replica can take over.
+     * Otherwise the webhook answers with a warning.
+     */
     DELETION_GETS_HANDOVER,
     /** The webhook does not keep holding a pod that could safely stop. */
     SAFE_POD_GOES,
-    /** If only a person can end the hold of a pod, the operator's message says what that person has to do. */
+    /** If a pod cannot be evicted or updated until a person acts, the operator's message says what to do. */
     HOLD_NAMES_WAY_OUT,
-    /** A message is short apart from its commands, begins with the cause, and quotes no other status. */
+    /**
+     * Each refusal and status message is short apart from its commands, begins with the cause, and does not quote the
+     * status of another maintenance.
+     */
     MESSAGES_ARE_CLEAR,
     NO_NEEDLESS_MIGRATION,
     NO_NEEDLESS_BORROWING,
@@ -23,11 +29,12 @@ public enum Rule {
     OWNERS_LAYOUT_STAYS,
     /** {@code Ready}, the label {@code drainable} and the nodes in a status agree with the servers. */
     STATUS_IS_TRUE,
-    /** The verdict {@code Drainable} correctly predicts whether a drain of the worker finishes. */
+    /** The condition {@code Drainable} of a ProtectedCluster correctly predicts whether a drain finishes. */
     VERDICT_IS_TRUE,
     /**
-     * A repair of the placement does only what its annotation allows, and acts only in a cluster that is at risk. It
-     * runs one full copy at a time. A shard that would survive the loss of any one worker or zone keeps that property.
+     * The operator moves primaries and replicas only as far as the annotation {@code placement} allows, and only in a
+     * cluster that is at risk. It runs one full sync at a time. A shard that would survive the loss of any one worker
+     * or zone keeps that property.
      */
     REPAIR_IS_SAFE,
 

@@ -8,13 +8,13 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Checks {@link Rule#SAFE_POD_GOES}. The pods of a cluster stop one after the other, so the rule is kept as long as any
- * one of the held pods stops in time.
+ * Checks that the webhook does not keep refusing pods that could safely stop. The pods of a cluster stop one after the
+ * other, so it is enough that any one of the refused pods stops in time.
  */
 final class SafePodGoes implements Oracle {
     /**
-     * The seconds for which the webhook may hold pods that could safely stop. Another request can block these pods
-     * without making progress itself. A single eviction does that for the longest time, 90 seconds.
+     * The seconds for which the webhook may refuse pods that could safely stop. Such pods can be queued behind another
+     * request. In the worst case, they wait 90 seconds behind an eviction that nobody repeats.
      */
     private static final int LONGEST_HOLD = 130;
 
@@ -79,8 +79,8 @@ final class SafePodGoes implements Oracle {
     }
 
     /**
-     * Returns whether a manual maintenance has released a pod on this pod's worker. That whole worker then counts as
-     * down (invariant 3 in docs/development.md).
+     * Returns whether a pod on the same worker is in a manual maintenance that is Ready. The operator must then assume
+     * that the whole worker can go down (invariant 3 in docs/development.md).
      */
     private boolean isBesideReleasedPod(String pod) {
         Pods pods = run.namespace.pods;

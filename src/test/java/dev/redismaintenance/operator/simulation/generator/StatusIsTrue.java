@@ -17,15 +17,18 @@ import java.util.TreeMap;
 
 /** Checks {@link Rule#STATUS_IS_TRUE}, for manual and automatic maintenances alike. */
 final class StatusIsTrue implements Oracle {
-    /** An election, its gossip and the lag of the caches take up to 13 seconds. */
+    /**
+     * The seconds in which the operator must notice a change of the cluster. An election, its gossip and the lag of the
+     * operator's caches take up to 13 seconds.
+     */
     private static final int NOTICED_WITHIN = 15;
 
     private static final int ARRIVAL_NOTICED_WITHIN = 5;
 
     /**
-     * The seconds for which a status may be outdated. In a drain, the pod's maintenance and the worker's maintenance
-     * each have a status. Each status omits states that last less than ten seconds, and is then written only in the
-     * next reconciliation pass.
+     * The seconds for which a status may be outdated. The operator writes a new state only after it has lasted ten
+     * seconds, and then in the next reconciliation. A drain has this delay twice: in the status of the pod's
+     * maintenance, and in that of the worker's maintenance.
      */
     private static final int REPORTED_WITHIN = 2 * (10 + CaseRun.STRIDE);
 
@@ -122,7 +125,10 @@ final class StatusIsTrue implements Oracle {
         }
     }
 
-    /** Returns what the status says about a running server, if that is wrong. */
+    /**
+     * Compares what a maintenance's status says about a running server with its true state, and describes the mismatch,
+     * if any.
+     */
     private Optional<String> difference(NodeStatus node) {
         String pod = node.getPodName();
         TrueCluster cluster = run.clusterOf(pod);

@@ -16,8 +16,8 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Describes a cluster as its owner has laid it out, and as its servers really are. The oracles compare the operator's
- * claims with this class, which takes no data from the operator.
+ * Describes a cluster as its owner has laid it out, and as its simulated servers really are. The test's checks compare
+ * the operator's claims with this class, which takes no data from the operator.
  */
 final class TrueCluster {
     /** The value in {@link #shardOf} for a spare node, which belongs to no shard. */
@@ -109,12 +109,14 @@ final class TrueCluster {
         }
     }
 
-    /** Lets the budgets select the present pods. */
+    /** Creates or updates the simulated PodDisruptionBudgets, so that they cover all present pods of the cluster. */
     void applyBudgets() {
         budgets.forEach((budget, limit) -> namespace.pods.scheduler().addBudget(budget, pods(), limit));
     }
 
-    /** Notes that a fault or the owner changes the cluster now. */
+    /**
+     * Records that a fault or a person is changing the cluster now. The checks give the operator some time to notice.
+     */
     void changes() {
         changedAt = story.now();
         story.tellChange("last change of " + name, "at " + changedAt);
@@ -133,7 +135,10 @@ final class TrueCluster {
         return Optional.of(servers.primaryOf(pod).orElse(pod)).filter(this::ownsSlots);
     }
 
-    /** Returns the shard that a primary serves. Slots that it only keeps for another shard do not count. */
+    /**
+     * Returns the number of the shard that a primary serves. A primary that temporarily also has slots of another shard
+     * still serves its own shard.
+     */
     int servedBy(String primary) {
         SlotRanges slots = servers.slots(primary);
         return slotsOf.keySet().stream()
@@ -166,8 +171,8 @@ final class TrueCluster {
     }
 
     /**
-     * Returns whether the pod has the last keys of its shard, because no running server has any keys of that shard.
-     * Keys in slots that have moved to another shard do not count.
+     * Returns whether the pod's files have the last keys of its shard, because no running server has any keys of that
+     * shard. Leftover keys of slots that have moved to another shard are ignored.
      */
     boolean hasLastFiles(String pod) {
         Optional<String> primary = primaryFor(pod);

@@ -11,8 +11,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Checks {@link Rule#VERDICT_IS_TRUE}. This class reads the verdicts before the first event. It compares them with the
- * outcome only if the first event is a drain that no other event disturbs.
+ * Checks that the operator's condition {@code Drainable} predicts whether a drain finishes. This class reads the
+ * prediction at the start of a test case. It can therefore check it only if the case begins with a drain that no other
+ * event disturbs.
  */
 final class VerdictIsTrue implements Oracle {
     private static final int FIRST_CHECK_WITHIN = 45;
@@ -28,7 +29,8 @@ final class VerdictIsTrue implements Oracle {
     }
 
     /**
-     * Lets the operator check all clusters once, and records its verdicts. The operator's check must change nothing.
+     * Lets the operator check all clusters once, and records which workers it predicts to be drainable. The operator's
+     * check must change nothing.
      */
     ProtectionReports takeVerdicts() {
         ProtectionReports reports = new ProtectionReports(run.namespace).monitor(true);
@@ -56,7 +58,8 @@ final class VerdictIsTrue implements Oracle {
 
     @Override
     public void beforeRepair(TrueCluster cluster, String pod, Call call) {
-        // The repair changes the placement, so the recorded verdicts no longer apply and are not compared.
+        // The operator's repair moves primaries or replicas, so its earlier predictions about drains are outdated. Skip
+        // their comparison.
         compared = true;
     }
 

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Records the webhook's answers, and tells the oracles which pods the webhook keeps refusing. */
+/** Records the webhook's answers, and tells the test's checks which pods the webhook keeps from stopping. */
 final class WebhookAnswerLog {
     /**
      * The seconds within which every simulated tool repeats a refused request. The Vertical Pod Autoscaler has the

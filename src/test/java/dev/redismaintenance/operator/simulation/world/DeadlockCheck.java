@@ -26,8 +26,8 @@ final class DeadlockCheck {
     private static final Pattern CLOSED_POD = Pattern.compile(
             "([a-z0-9-]+)(?: \\(\\d+ of \\d+\\))? cannot take over from \\S+ yet: it is in maintenance");
     /**
-     * A circle counts only after each of its maintenances has been planned this many more times. Different
-     * reconciliation passes plan the maintenances, so one of the messages may be outdated.
+     * How often each maintenance in a circle of waits must be reconciled again before the test reports a deadlock. The
+     * circle is read from status messages, so an outdated message can fake one for a moment.
      */
     private static final int PASSES = 3;
 

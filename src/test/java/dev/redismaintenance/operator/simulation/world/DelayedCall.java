@@ -46,7 +46,9 @@ public final class DelayedCall implements Activity {
         return over;
     }
 
-    /** Returns whether the call has got no answer, so that the API server has let the request pass. */
+    /**
+     * Returns whether the webhook call has got no answer, so that the API server has let the deletion or resize pass.
+     */
     public boolean hasFailed() {
         return result.isEmpty();
     }

@@ -62,8 +62,8 @@ public final class Disturbances {
     }
 
     /**
-     * Simulates a person who blocks all maintenances by taking the operator's Lease, as the manual describes, and later
-     * gives the Lease back.
+     * Simulates a person who blocks all maintenances for the given time. The operator acts only while it holds a
+     * Kubernetes Lease as a lock, and the person takes that Lease, as the manual describes.
      */
     public Activity blockMaintenances(int seconds) {
         return Activity.once(() -> lease("alice")).then(Activity.pause(seconds)).then(Activity.once(() -> lease("")));

@@ -58,7 +58,10 @@ final class LaggingCache implements WatchedPodsAndWorkers {
         lag = seconds;
     }
 
-    /** Applies the changes whose lag has passed to the cache. A process that is frozen or dead receives no changes. */
+    /**
+     * Updates the cache with the changes that are at least {@code lag} seconds old. A process that is frozen or dead
+     * receives no changes.
+     */
     void receive() {
         if (lag == 0) {
             pending.clear();

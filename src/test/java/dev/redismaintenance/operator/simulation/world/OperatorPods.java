@@ -55,8 +55,8 @@ public final class OperatorPods {
     }
 
     /**
-     * Gives each new operator process a counter from this supplier. The counter decides after which external call the
-     * process dies.
+     * Sets when future operator processes are killed. Each new process gets a counter from this supplier, and dies
+     * after the counter's number of calls to Kubernetes or the servers.
      */
     void lives(Supplier<CallCounter> counters) {
         lives = counters;
@@ -71,8 +71,8 @@ public final class OperatorPods {
     }
 
     /**
-     * Sets how long an eviction request stays valid if nobody repeats it, in place of the chart's default. Only
-     * processes that start later use the new value.
+     * Sets how long the operator remembers an eviction request that nobody repeats, in place of the chart's default.
+     * Only processes that start later use the new value.
      */
     public void requestFor(Duration time) {
         requestFor = time;
@@ -80,8 +80,8 @@ public final class OperatorPods {
 
     /**
      * Gives the main webhook the chart's {@code failurePolicy: Ignore}, and lets a call fail whenever {@code fails}
-     * says so. The operator guarantees nothing for a pod that it does not hold yet, so the simulation treats a failed
-     * call for such a pod as a refusal.
+     * says so. In production, a failed call lets a pod stop that the operator does not protect yet. That known limit
+     * must not fail the tests, so the simulation treats such a call as a refusal.
      */
     public void failOpen(BooleanSupplier fails) {
         failsOpen = true;
@@ -89,8 +89,8 @@ public final class OperatorPods {
     }
 
     /**
-     * Sets which pods the operator must protect even if a call of the main webhook fails. For these pods, the
-     * fail-closed configuration alone decides after a failed call.
+     * Sets which pods the operator must protect even if a call of its main webhook fails. The simulation then lets
+     * these pods stop, unless the operator's second webhook configuration, which fails closed, refuses.
      */
     public void guarantee(Predicate<String> pods) {
         guaranteed = pods;
@@ -148,7 +148,8 @@ public final class OperatorPods {
     }
 
     /**
-     * Returns how often a call of the main webhook has failed, so that the fail-closed configuration alone has decided.
+     * Returns how often a call of the main webhook has failed, so that only the second webhook configuration, which
+     * fails closed, could still keep the pod from stopping.
      */
     public int decidedBySecondConfiguration() {
         return decidedBySecond;
@@ -177,8 +178,8 @@ public final class OperatorPods {
     }
 
     /**
-     * Returns whether the operator has had enough time to add the pod to the fail-closed configuration. That takes the
-     * lag of the operator's caches plus one periodic check, counted from the first recorded request.
+     * Returns whether the first request to stop this pod is so old that the operator must have added the pod to the
+     * webhook configuration that fails closed. The operator needs the lag of its caches plus one periodic check.
      */
     private boolean isHeld(String name) {
         Instant now = namespace.world.clock().instant();
@@ -195,7 +196,7 @@ public final class OperatorPods {
         return receiver().flatMap(process -> process.call(request));
     }
 
-    /** Returns the process that gets the next call, or empty if the call fails on its way. */
+    /** Returns the operator process that gets the next webhook call, or empty if the call fails on its way. */
     Optional<OperatorProcess> receiver() {
         return down || callFails.getAsBoolean() ? Optional.empty() : Optional.of(get(calls++ % replicas));
     }

@@ -67,8 +67,8 @@ public final class OperatorProcess {
     OperatorProcess(SimulatedNamespace namespace, CallCounter counter, Duration requestFor) {
         this.namespace = namespace;
         this.counter = counter;
-        // After bury(), the call at which the process dies throws instead of parking its thread. The counter also stops
-        // all later calls, including those from catch and finally blocks.
+        // The counter simulates a kill of the process at a chosen call. bury() makes that call throw instead of
+        // blocking its thread forever. All later calls throw too, so catch and finally blocks can change nothing.
         counter.bury();
         Clock clock = namespace.world.clock();
         cache = new LaggingCache(namespace);
@@ -104,7 +104,10 @@ public final class OperatorProcess {
                 (request, patience) -> CompletableFuture.completedFuture(answerAtOnce(request)));
     }
 
-    /** Answers after a single check of the shard. The webhook call for a scale-down is too short for a second check. */
+    /**
+     * Answers the webhook call for a scale-down after a single check of the pod's shard. That call has too short a
+     * timeout to wait for a failover.
+     */
     private AdmissionResponse answerAtOnce(Disruption request) {
         return lookNow(request, true) instanceof DeletionCheck.Result.Decided decided
                 ? decided.response()
@@ -126,7 +129,10 @@ public final class OperatorProcess {
         }
     }
 
-    /** Checks once whether the webhook can answer a delayed request. Returns empty if the process is frozen or dead. */
+    /**
+     * Checks once whether the webhook can answer a deletion or resize that it is delaying for a failover. Returns empty
+     * if the process is frozen or dead.
+     */
     Optional<DeletionCheck.Result> look(Disruption request, boolean last) {
         List<DeletionCheck.Result> found = new ArrayList<>();
         whileRunning(() -> found.add(lookNow(request, last)));
@@ -175,7 +181,7 @@ public final class OperatorProcess {
         return answers.stream().filter(answer -> runs()).findFirst();
     }
 
-    /** Runs the periodic checks once. */
+    /** Runs the operator's timer tasks once, such as its checks for drains and for changed passwords. */
     void check() {
         whileRunning(() -> {
             cache.receive();

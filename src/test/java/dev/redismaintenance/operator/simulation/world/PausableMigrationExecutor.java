@@ -20,7 +20,7 @@ public final class PausableMigrationExecutor implements Executor {
     private final List<Runnable> queued = new ArrayList<>();
     private boolean paused;
 
-    /** From now on a migration stops after its first group of slots. */
+    /** Makes each slot migration from now on wait after its first batch of slots, until {@link #resume}. */
     public void pause() {
         paused = true;
     }

@@ -41,7 +41,7 @@ public final class ProtectionReports implements ProtectedClusterApi {
     public final Set<String> annotationRemoved = new HashSet<>();
 
     public final Set<String> inherited = new HashSet<>();
-    /** The value of the annotation for the placement, by StatefulSet. */
+    /** Maps the name of a StatefulSet to the value of its annotation {@code redis-maintenance.dev/placement}. */
     public final Map<String, String> placement = new HashMap<>();
 
     public final List<String> probed = new ArrayList<>();
@@ -82,7 +82,7 @@ public final class ProtectionReports implements ProtectedClusterApi {
         return reports.get(name).repair();
     }
 
-    /** Starts the monitor of one more operator pod. */
+    /** Starts a {@link ProtectionMonitor}, which writes the ProtectedCluster resources as one operator pod would. */
     public ProtectionReports monitor(boolean webhook) {
         DrainSettings settings = new DrainSettings(
                 Set.of(DrainSettings.Trigger.values()),
@@ -100,7 +100,9 @@ public final class ProtectionReports implements ProtectedClusterApi {
         return this;
     }
 
-    /** From now on each operator pod has its own monitor, which dies with it. */
+    /**
+     * Makes each simulated operator process run its own {@link ProtectionMonitor}, which stops when the process dies.
+     */
     public ProtectionReports inEachProcess() {
         namespace.operators.reportTo(this);
         return this;

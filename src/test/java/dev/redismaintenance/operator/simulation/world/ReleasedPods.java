@@ -17,8 +17,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Derives from the statuses of all maintenances, as a user would, which pods may go down at any moment. A maintenance
- * with overridden safety checks does not count.
+ * Finds the pods that the operator has allowed to go down at any moment. Like a user, this class reads only the
+ * statuses of the maintenances. It ignores a maintenance whose safety checks are overridden.
  */
 public final class ReleasedPods {
     private ReleasedPods() {}
@@ -39,9 +39,8 @@ public final class ReleasedPods {
     }
 
     /**
-     * Returns whether the maintenance's pod has moved away and serves on another worker. The status of that maintenance
-     * then says nothing about the pods that remain on the first worker. Only the status of the worker's own maintenance
-     * does.
+     * Returns whether the maintenance's pod has moved to another worker and serves there. Such a maintenance does not
+     * allow the pod's former worker to go down, because other pods may remain there.
      */
     private static boolean servesElsewhere(World world, NodeMaintenance m) {
         return hasLeft(world, m)

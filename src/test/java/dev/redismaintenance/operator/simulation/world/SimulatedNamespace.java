@@ -44,12 +44,11 @@ import java.util.stream.Stream;
 /**
  * Simulates a namespace with Redis clusters and whole operator processes, on top of a {@link World}. As in production,
  * the processes learn of work only through resources and the webhook's requests. The clusters share the workers, the
- * Lease and the Kubernetes API.
+ * Kubernetes API, and the Lease that the operator uses as a lock.
  *
- * <p>Each simulated second has three steps. First the activities act. Then each process runs one reconciliation pass
- * for each worker and each cluster. Finally the servers advance. The rules of {@link WatchedCluster} and
- * {@link DeadlockCheck} are checked after each step. Whenever a pod stops, its cluster must be able to do without the
- * pod.
+ * <p>Each simulated second has three steps. First the simulated tools and people act. Then each process reconciles each
+ * worker and each cluster once. Finally the servers advance. The rules of {@link WatchedCluster} and
+ * {@link DeadlockCheck} are checked after each step. The test fails if a pod stops that its cluster still needs.
  */
 public final class SimulatedNamespace {
     /** The names of the clusters and their StatefulSets, in order. */
@@ -58,7 +57,7 @@ public final class SimulatedNamespace {
     public final World world;
     public final OperatorPods operators = new OperatorPods(this);
     public final Set<String> scaledDown = new HashSet<>();
-    /** The workers that the last verdict calls not drainable, with the cause. */
+    /** Maps a worker to the reason why it cannot be drained. A test fills this map in place of the operator's check. */
     public final Map<String, String> notDrainable = new TreeMap<>();
 
     public ScaleDown scaleDown = new ScaleDown(false, false);
@@ -76,9 +75,9 @@ public final class SimulatedNamespace {
     private final DeadlockCheck circles = new DeadlockCheck();
     private final List<LoopListener> listeners = new ArrayList<>();
     /**
-     * Counts for each pod the seconds in which the operator could have seen the pod on a worker. A pod can start on an
-     * uncordoned worker whose maintenance is already Ready. The operator gets the lag of its cache plus one second to
-     * notice the new pod.
+     * Counts for each pod the seconds that it has been on its worker. A pod can start on a worker that the operator has
+     * already allowed to go down. The checks give the operator the lag of its cache plus one second to notice such a
+     * pod.
      */
     private Map<String, Integer> turnsOnWorker = Map.of();
 
@@ -223,8 +222,8 @@ public final class SimulatedNamespace {
     }
 
     /**
-     * Gives each new operator process a counter from this supplier. The counter decides after which external call the
-     * process dies.
+     * Sets when future operator processes are killed. Each new process gets a counter from this supplier, and dies
+     * after the counter's number of calls to Kubernetes or the servers.
      */
     public void lives(Supplier<CallCounter> counters) {
         operators.lives(counters);
@@ -450,7 +449,8 @@ public final class SimulatedNamespace {
     }
 
     private void checkClusters() {
-        // A rolling update may replace a pod whose server is down, even if that server owns slots.
+        // Collect the pods that the operator allows to stop, to check that the cluster needs none of them. Leave out a
+        // crashed pod in a rolling update: the update may replace it even if its server owns slots.
         Set<String> released = new HashSet<>(pods.all().stream()
                 .filter(pod -> pod.leave().released()
                         && !(isUpdated(pod) && !clusterOf(pod.name()).servers.up(pod.name())))

@@ -60,9 +60,8 @@ public final class SimulatedStatefulSets {
         public static final Template PLAIN = new Template("v1", false, Optional.empty(), false);
 
         /**
-         * Returns the template of the next update. In Kubernetes, a revision is a hash of its template. The revision
-         * here therefore names what has changed, so that two different updates with a rollback between them get
-         * different revisions.
+         * Returns the pod template of the next update. The name of its revision encodes what has changed, like the hash
+         * in Kubernetes. Otherwise an update, a rollback and a different update would produce the same revision twice.
          */
         public Template next(Optional<String> newSecret, boolean cure) {
             String change = (cure ? "c" : "") + (newSecret.equals(secret) ? "" : "s");
@@ -73,11 +72,14 @@ public final class SimulatedStatefulSets {
     /** How a server fails at each start. */
     public enum Crash {
         CONTAINER_ENDS,
-        /** The container has ended once after it had served, and keeps its data in an emptyDir. */
+        /** The server has served before its container ended. The pod has the data in an emptyDir. */
         CONTAINER_RESTARTS,
-        /** A script keeps the container running. */
+        /** The server exits, but a wrapper script keeps its container running. */
         CONTAINER_STAYS,
-        /** A script keeps the container running. The server has served before, and has its data in an emptyDir. */
+        /**
+         * The server exits, but a wrapper script keeps its container running. The server has served before, and has its
+         * data in an emptyDir.
+         */
         CONTAINER_STAYS_WITH_DATA;
 
         boolean keepsRunning() {
@@ -107,7 +109,7 @@ public final class SimulatedStatefulSets {
             apply(first);
         }
 
-        /** Changes the template. The controller then acts in each second. */
+        /** Changes the pod template, which starts a rolling update by the simulated StatefulSet controller. */
         public void apply(Template template) {
             wanted = template;
             var object = new StatefulSetBuilder()
@@ -229,7 +231,7 @@ public final class SimulatedStatefulSets {
         return set;
     }
 
-    /** Adds a StatefulSet like that of the sample, with all pods of the cluster. */
+    /** Adds a StatefulSet like the one in the quickstart's sample, with all pods of the cluster. */
     public StatefulSet add(WatchedCluster cluster, Template template) {
         return add(
                 cluster.name,

@@ -159,7 +159,7 @@ public final class SingleCluster {
                         .toList());
     }
 
-    /** Waits until no maintenance and no request is left. */
+    /** Waits until no maintenance is left, and no pod is marked as waiting for its eviction or update. */
     public void untilRestored() {
         until(
                 "restored",

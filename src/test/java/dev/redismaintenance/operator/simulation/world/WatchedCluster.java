@@ -36,8 +36,8 @@ public final class WatchedCluster {
     private final Map<String, String> firstSettings;
 
     /**
-     * The pods that were already released when a failure happened, and have stayed released since. The failure may have
-     * made the cluster need these pods again, which is not the operator's fault.
+     * The pods that the operator had allowed to stop before a failure made the cluster need them again. For example, a
+     * replica is allowed to stop, and then its primary crashes. The checks do not blame the operator for these pods.
      */
     private final Set<String> releasedBeforeFailure = new HashSet<>();
 
@@ -113,8 +113,9 @@ public final class WatchedCluster {
     }
 
     /**
-     * Tells the checks about an event after which the cluster may need released pods again. These pods may then keep
-     * their label {@code drainable} for a while, but a needed pod must still not stop.
+     * Tells the checks that a failure or a person has changed the cluster. A pod with the label {@code drainable} can
+     * be needed again, for example a replica whose primary has crashed. The checks then tolerate the label, but still
+     * fail if the pod stops.
      */
     public void disturb() {
         failed = true;
@@ -141,9 +142,9 @@ public final class WatchedCluster {
     }
 
     /**
-     * Checks the invariants of the servers, and that the cluster needs no released pod.
+     * Checks the invariants of the servers, and that the cluster can do without each pod that is allowed to stop.
      *
-     * @param releasedPods the pods of the namespace that may stop at any moment
+     * @param releasedPods the pods of the namespace that the operator has allowed to stop at any moment
      */
     void check(Set<String> releasedPods) {
         released = pods().stream().filter(releasedPods::contains).collect(Collectors.toSet());
@@ -156,7 +157,7 @@ public final class WatchedCluster {
         if (!topology.shards().isEmpty()) {
             servers.assertInvariants(answeredFor);
         }
-        // A shard keeps a copy outside the released workers if neither its primary nor its last replica is released.
+        // The operator must never allow a shard's primary or its last replica to stop.
         List<String> needed = answeredFor.stream().filter(pods::needed).toList();
         assertEquals(List.of(), needed, () -> "released pods are needed\n" + servers.placement());
         assertEquals(0, servers.lostFailovers(), () -> "two failovers were requested at a time: " + handovers);
