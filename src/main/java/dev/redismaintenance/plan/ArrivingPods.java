@@ -13,7 +13,7 @@ import java.util.Set;
  */
 public record ArrivingPods(Situation s) {
 
-    /** The reasons for a refusal that a pod can cause while it starts. */
+    /** The reasons for which a maintenance can be refused merely because a pod of the cluster is still starting. */
     private static final Set<Reason> TEMPORARY_REFUSALS = Set.of(
             Reason.GateRefused,
             Reason.PodNotFound,
@@ -22,8 +22,8 @@ public record ArrivingPods(Situation s) {
             Reason.NotAClusterMember);
 
     /**
-     * Returns the maintenance of an arriving pod that may soon be a replica of this primary. The primary waits for that
-     * pod only as long as for any other absent server.
+     * Returns another maintenance whose pod is just starting after a move, and may soon be a replica of this primary.
+     * The primary's maintenance waits for that pod, with the same time limit as for any replica that is down.
      */
     public Optional<Peer> toShardOf(Member primary) {
         return s.peers().stream()
@@ -40,8 +40,8 @@ public record ArrivingPods(Situation s) {
     }
 
     /**
-     * Turns a refusal into a wait if its cause will end by itself. If the wait lasts too long, the maintenance counts
-     * as stalled.
+     * Turns the refusal of an automatic maintenance into a wait if the cause will pass, for example because a pod that
+     * has just moved is still joining the cluster. If the wait lasts too long, the maintenance is reported as stalled.
      */
     public Decision awaitInstead(Decision decided) {
         if (s.automatic().isEmpty()
@@ -63,7 +63,8 @@ public record ArrivingPods(Situation s) {
 
     private boolean isArriving(Peer peer) {
         boolean hasLeft = peer.is(Peer.Is.AWAY) || peer.is(Peer.Is.HOMEWARD) || (peer.begun() && !peer.wants());
-        // a pod whose local volume is on a released worker cannot start before that worker is back
+        // Do not wait for a pod that is unscheduled while its worker may be shut down. With a local volume, it cannot
+        // start before that worker is back.
         boolean bound = peer.released() && member(peer).flatMap(Member::machine).isEmpty();
         return s.automatic()
                 .filter(request -> hasLeft && !bound)

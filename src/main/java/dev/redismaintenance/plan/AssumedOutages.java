@@ -7,11 +7,11 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The nodes that the safety checks count as unavailable while a node enters maintenance.
+ * The nodes that the safety checks treat as down while a node goes into maintenance.
  *
- * <p>A worker goes down only after its maintenance has released it. Each step must therefore be safe without the
- * workers that other maintenances have released. Only the final state must also be safe without the node's own worker.
- * The other nodes on the node's own worker take nothing over, because they would have to hand it over again.
+ * <p>A worker shuts down only after the operator has allowed it. Suppose that worker A has this permission, and a node
+ * on worker B now goes into maintenance. Each step must be safe without A, and the final state without both A and B.
+ * The other nodes on B take over no role or slot, because they would have to hand it over again.
  *
  * @param steps the nodes that count as unavailable after each step
  * @param release the nodes that count as unavailable once the node is in maintenance
@@ -31,8 +31,8 @@ public record AssumedOutages(UnavailableNodes steps, UnavailableNodes release, S
     }
 
     /**
-     * Removes the nodes that have been down since before the maintenance. The maintenance takes no further copy from
-     * their shards.
+     * Returns the nodes without those that have been down since before the maintenance. Stopping a node that is already
+     * down costs its shard no copy, so the safety checks need not protect that shard.
      */
     public static Set<NodeId> withoutDown(Situation s, Set<NodeId> nodes) {
         Set<NodeId> up = new TreeSet<>(nodes);
@@ -42,8 +42,9 @@ public record AssumedOutages(UnavailableNodes steps, UnavailableNodes release, S
     }
 
     /**
-     * Returns the outages to assume before a maintenance begins. The maintenance of a single pod is refused at its
-     * start if the pod's worker could not be released afterwards.
+     * Returns the nodes to treat as down in the safety checks at the start of a maintenance. If the pod's worker may
+     * shut down as soon as this one pod is ready, they include all nodes on that worker. An unsafe shutdown is then
+     * refused before anything has changed.
      */
     public UnavailableNodes admission(MaintenanceScope scope) {
         return scope == MaintenanceScope.MACHINE ? release : steps;

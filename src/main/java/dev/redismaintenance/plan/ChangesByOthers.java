@@ -53,8 +53,8 @@ public record ChangesByOthers(
     }
 
     /**
-     * Returns the server's process, to be stored, if the node is a member with the role that its maintenance has given
-     * it.
+     * Returns the server's node ID and run ID if the node is a member with the role that the operator expects. The
+     * caller stores them. If the role later changes while the run ID stays, no restart can have caused the change.
      */
     public static Optional<ObservedServerProcess> runInPlace(Situation s) {
         return of(s).flatMap(changes -> s.target().filter(changes::isInPlace))
@@ -62,8 +62,9 @@ public record ChangesByOthers(
     }
 
     /**
-     * Returns the server's process, to be stored, if somebody has removed the node with {@code --cluster del-node}. The
-     * removal has to be stored, because no server shows it any more once the pod has restarted empty.
+     * Returns the server's node ID and run ID if somebody has removed the node with {@code redis-cli --cluster
+     * del-node}. The caller stores them, so that the operator does not rejoin the node. Once the pod has restarted
+     * empty, no server shows the removal any more.
      */
     public static Optional<ObservedServerProcess> runRemoved(Situation s) {
         return s.target()
@@ -72,9 +73,9 @@ public record ChangesByOthers(
     }
 
     /**
-     * Returns the server's process, to be stored, if somebody has moved the node to another shard with
-     * {@code CLUSTER REPLICATE}. The move has to be stored, because it can look like an automatic replica migration
-     * once the pod has restarted.
+     * Returns the server's node ID and run ID if somebody has moved the node to another shard with {@code CLUSTER
+     * REPLICATE}. The caller stores them, so that the operator does not undo the move. After a restart of the pod, the
+     * move could be mistaken for an automatic replica migration.
      */
     public static Optional<ObservedServerProcess> runMoved(Situation s) {
         return of(s).flatMap(changes -> s.target().filter(changes::isInOtherShard))
@@ -132,10 +133,10 @@ public record ChangesByOthers(
     }
 
     /**
-     * Returns whether the operator itself may have reset the node to detach it from its shard. The primaries normally
-     * still know such a node. After a restart they need not know it, because another operator may have removed its ID
-     * while the node was down. That exception does not apply to a node that was seen as an empty primary, because such
-     * a node had rejoined the cluster after its reset.
+     * Returns whether the operator itself may have reset the node, to take it out of its shard. Unlike after a removal
+     * by a person, the primaries then still know the node. The exception is a node that has restarted since, because
+     * another operator may have made them forget it while it was down. That exception ends once the node has been seen
+     * in the cluster as an empty primary.
      */
     private boolean wasDetached(Member node) {
         boolean restarted = !runs.isEmpty() && !isSameRun(node) && !wasSeen(Standing.PRIMARY);
@@ -197,8 +198,9 @@ public record ChangesByOthers(
     }
 
     /**
-     * Returns whether the node may have followed a spare into another shard. That happens if the node's last primary
-     * was a spare of any maintenance, and the spare has returned to its former shard.
+     * Returns whether the node may be in another shard only as a side effect of a maintenance. Example: the operator
+     * borrowed replica S from shard B, and made it this node's primary. When S returned to B, this node followed S
+     * there.
      */
     private boolean mayHaveFollowedSpare(Member node) {
         Optional<Position> own =
@@ -213,9 +215,9 @@ public record ChangesByOthers(
     }
 
     /**
-     * Returns whether another maintenance has changed the role of the given node, and may have borrowed it as a spare.
-     * A node that owns the slots of another shard, before or during that maintenance, was part of a handover there and
-     * is no spare.
+     * Returns whether another maintenance has changed the role of the given node, and may have borrowed it from
+     * elsewhere to serve this shard. The result is false for a node that owned another shard's slots before or during
+     * that maintenance. Its role changed in an ordinary failover of that shard.
      */
     private boolean mayBeSpareOfOthers(NodeId id) {
         Placement placement = recorded.placement();
@@ -227,9 +229,9 @@ public record ChangesByOthers(
     }
 
     /**
-     * Returns whether the servers themselves may have moved the node to another shard. A restart resets
-     * {@code cluster-allow-replica-migration}, which the operator had set to no. If a spare replicates the same shard,
-     * the node is then a surplus replica, and migrates to a primary that has no replica.
+     * Returns whether Redis's automatic replica migration may have moved the node to another shard. The operator turns
+     * {@code cluster-allow-replica-migration} off, but a restart resets it. If the operator has meanwhile lent
+     * the shard another replica, the node is surplus there, and migrates to a primary without a replica.
      */
     private boolean wasSecondReplica(Member node) {
         // until the first run ID is stored, only a new address shows that the pod has restarted

@@ -33,9 +33,9 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Finds the absent servers that an automatic maintenance still waits for, and adds them to the situation. The planner
- * uses the result to choose between waiting and other ways, such as a slot migration. The result never decides whether
- * a pod is released.
+ * Finds the servers that are down or do not replicate, and tells the planner which of them an automatic maintenance
+ * should still wait for. For example, waiting for a restarting replica can save a slot migration. The result never
+ * decides whether a pod may stop.
  *
  * @param forced whether the worker will shut down even if its pods have not been evicted. The maintenance then waits
  *     for nothing that a person has to fix
@@ -153,10 +153,10 @@ record AbsentServerObserver(Kubernetes kubernetes, MaintenanceRequest self, Memb
     }
 
     /**
-     * Returns the view in which the servers report a healthy cluster state. With cluster-require-full-coverage, every
-     * server reports a failed cluster as soon as one shard has failed, although the primaries still vote. A node
-     * without slots that the other nodes regard as failing keeps its reported state, because that state shows that the
-     * node is cut off.
+     * Returns the view with the servers' {@code cluster_state} corrected to ok, so that one failed shard does not block
+     * the failovers of the others. With cluster-require-full-coverage, every server reports "fail" as soon as one shard
+     * has failed, although the primaries still vote. A node without slots that the others regard as failing is not
+     * corrected, because that node is really cut off.
      */
     private static ClusterView withoutStateOfFailedShards(ClusterView view) {
         return view.withReports(ids(view, m -> m.voter() || !m.failing()), (id, report) -> report.inOrder());
@@ -169,8 +169,8 @@ record AbsentServerObserver(Kubernetes kubernetes, MaintenanceRequest self, Memb
     private Set<NodeId> moving(Situation s, Set<NodeId> overdue) throws KubernetesException {
         Set<NodeId> moving = new HashSet<>();
 
-        // The primary waits for a replica that is still running on this worker only until the primary's own maintenance
-        // stalls or begins to move slots.
+        // The drain may never evict a replica that still runs on this worker. The primary therefore stops waiting for
+        // that replica once the primary's own maintenance has stalled or has begun to migrate slots.
         boolean waits = self.isSaved() && !self.stage().stalled() && self.stage() != MaintenanceStage.MOVING_SLOTS;
         Optional<Member> primary = s.target()
                 .filter(node -> node.voter() && !s.hasLeft() && self.wants() && self.scope() == MaintenanceScope.PART);
@@ -188,9 +188,9 @@ record AbsentServerObserver(Kubernetes kubernetes, MaintenanceRequest self, Memb
     }
 
     /**
-     * Returns whether the pod is terminating or is to be evicted. A pod in maintenance counts even without a pending
-     * eviction. An evicted pod can start on the same worker again while the drain pauses, and the drain's next attempt
-     * will evict that pod.
+     * Returns whether the pod is terminating or is expected to be evicted. That includes a pod in maintenance with no
+     * pending eviction. Such a pod may have restarted on the same worker while the drain paused, and the drain's next
+     * attempt will evict it again.
      */
     private boolean isToStop(PodFacts pod) {
         return pod.terminating()
@@ -203,9 +203,9 @@ record AbsentServerObserver(Kubernetes kubernetes, MaintenanceRequest self, Memb
     }
 
     /**
-     * Returns whether the node is down or does not replicate, and may be waited for. A failed primary without slots
-     * counts too, because it may return as a replica. Its entry in {@code CLUSTER NODES} can also stay for ever, so it
-     * counts only if some pod could still bring the node back.
+     * Returns whether the node is down or does not replicate, so that waiting for its return can make sense. A failed
+     * primary without slots may return as a replica. It may also be a dead entry in {@code CLUSTER NODES}, so it is
+     * included only if some pod could still bring it back.
      */
     private static boolean isAbsent(Situation s, Member m, List<PodFacts> stopped) {
         if (m.role() == Role.REPLICA) {
@@ -213,7 +213,7 @@ record AbsentServerObserver(Kubernetes kubernetes, MaintenanceRequest self, Memb
         }
         boolean mayReturn = m.pod().isPresent()
                 || !stopped.isEmpty()
-                // A person may be joining the empty replacement to the shard right now, as ReplicaReturnWait advises.
+                // A person may be adding an empty server to the shard right now, to replace the failed node.
                 || s.view().all().stream().anyMatch(node -> node.emptyPrimary() && node.available())
                 || s.peers().stream().anyMatch(p -> p.node().equals(Optional.of(m.id())));
         return m.voter() ? s.view().down(m) : s.view().suspected(m) && mayReturn;
@@ -231,8 +231,9 @@ record AbsentServerObserver(Kubernetes kubernetes, MaintenanceRequest self, Memb
     }
 
     /**
-     * Returns whether the replica is released and still runs on its primary's worker. Such a replica needs only its
-     * eviction, so its wait has no time limit, however long the drain or a budget delays the eviction.
+     * Returns whether the operator has allowed the replica's pod to stop, but the pod still runs on its primary's
+     * worker. The eviction alone will move this replica to another worker, where it can take over. The primary's
+     * maintenance therefore waits for it without a time limit.
      */
     private boolean awaitsEviction(ClusterView view, Member replica) {
         return !forced
@@ -265,8 +266,8 @@ record AbsentServerObserver(Kubernetes kubernetes, MaintenanceRequest self, Memb
                                 p -> p.begun() && p.podName().equals(probe.pod().name())))
                 .flatMap(probe -> ViewBuilder.build(List.of(probe), Map.of()).all().stream())
                 .toList();
-        // If enough stopped pods exist to account for all lost nodes, the lost copy may be in one of those pods. The
-        // empty servers may then belong to a scale-up.
+        // An empty server suggests that a node has restarted without its data. But if there are as many stopped pods as
+        // missing nodes, those nodes may still return, and the empty servers may be from a scale-up.
         long unknownPods = stopped.stream()
                 .filter(pod -> s.view().ofPod(pod.name()).isEmpty())
                 .count();
@@ -291,11 +292,11 @@ record AbsentServerObserver(Kubernetes kubernetes, MaintenanceRequest self, Memb
     }
 
     /**
-     * Returns the primaries that stay down without being replaced. The result is empty unless the other primaries are
-     * healthy and form a majority, and no slot is being migrated.
+     * Returns the failed primaries that no replica has replaced in time. The result is empty unless the other primaries
+     * are healthy and form a majority, and no slot is being migrated.
      *
-     * @param urgent true for a deletion, which cannot wait for an election. A failing primary then counts at once if no
-     *     node of its shard answers
+     * @param urgent true for a pod deletion, which cannot wait for an election. A failing primary is then returned at
+     *     once if no node of its shard answers
      */
     private static Set<NodeId> failedShards(ClusterView view, Map<NodeId, Duration> absent, boolean urgent) {
         Predicate<Member> overdue =

@@ -9,13 +9,17 @@ import dev.redismaintenance.server.ServerException.Kind;
 import dev.redismaintenance.server.Servers;
 import java.util.Optional;
 
-/** Queries a pod that may not run Redis at all. Credentials are sent only after it has demanded them as a Redis server does. */
+/**
+ * Queries a pod that may not run Redis at all, without leaking the password to another program. The first query has no
+ * password. The password is sent only if the pod answers with an authentication or permission error of Redis.
+ */
 final class AnonymousFirstQuery {
     private AnonymousFirstQuery() {}
 
     /**
-     * Returns whether an attempt uses the password from the connection settings. Only that password needs the
-     * protection of this class, because a password from the pod's own Secrets is sent only on demand anyway.
+     * Returns whether a login attempt uses the configured password of the cluster, which must not leak to a pod that
+     * runs another program. A password from the pod's own Secrets needs no such care, because the operator tries it
+     * only after the server has asked for a password.
      */
     static boolean hasLoginOf(Endpoint configured, Endpoint attempt) {
         return configured.settings().password().equals(attempt.settings().password());

@@ -25,11 +25,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds the replicas of a maintenance's primary that cannot take over because of another maintenance or a drain. A
- * replica is left out if it has been down on its worker since before its own maintenance began, because the end of that
- * maintenance would not bring the replica back.
+ * Finds the replicas that cannot take over from a primary at present, because another maintenance or a drain keeps them
+ * out of service. The primary's maintenance can then wait for them. A replica that was already down before its own
+ * maintenance is left out, because the end of that maintenance would not bring it back.
  *
- * @param snapshots the placements in the snapshots of the other pods that are in maintenance
+ * @param snapshots the roles and slots that the maintenances of other pods recorded at their start
  */
 record AwayReplicaFinder(
         Kubernetes kubernetes, MaintenanceRequest self, Map<String, PodFacts> pods, List<Placement> snapshots) {
@@ -42,7 +42,7 @@ record AwayReplicaFinder(
                 continue;
             }
             if (stopsWithPrimary(s, replica)) {
-                // The pod that replaces this replica may start on another worker.
+                // Waiting can still help if this replica is restarting, because its new pod may land on another worker.
                 besidePrimary(s, replica).or(() -> restarting(s, replica)).ifPresent(away::add);
             } else {
                 Optional<AwayReplica> found = inMaintenance(s, replica);
@@ -57,8 +57,9 @@ record AwayReplicaFinder(
     }
 
     /**
-     * Returns the nodes of the primary's shard that have lost their files. Such a node is no replica until its
-     * maintenance has attached it again, so only its snapshot tells to which shard the node belongs.
+     * Returns the former members of the primary's shard that have lost their files and are in no shard now. Each
+     * becomes a replica again when its own maintenance restores it. Until then, only the roles that this maintenance
+     * recorded at its start show the node's shard.
      */
     private Stream<AwayReplica> rejoining(Situation s, Member primary) {
         return snapshots.stream()
@@ -82,8 +83,8 @@ record AwayReplicaFinder(
     }
 
     /**
-     * Returns the replicas of the primary that another maintenance has borrowed as spares. They are back soon, because
-     * that maintenance is ending. Only the snapshot of that maintenance tells to which shard they belong.
+     * Returns the replicas of the primary that another maintenance has temporarily attached to another shard. That
+     * maintenance is ending, so they are back soon. Only the roles that it recorded at its start show their own shard.
      */
     private Stream<AwayReplica> borrowed(Situation s, Member primary) {
         return s.peers().stream()
@@ -105,9 +106,9 @@ record AwayReplicaFinder(
     }
 
     /**
-     * Returns whether the replica was down before its maintenance began and is still down on a worker. A pod that is
-     * not scheduled does not count. It may start after all, because its old worker or its old template may have caused
-     * the failure.
+     * Returns whether the replica was down before its maintenance began, and is still down although its pod has a
+     * worker. Waiting for such a replica is pointless. The result is false for an unscheduled pod, which may work once
+     * it starts on another worker or from a new pod template.
      */
     private boolean isStillDown(Member replica) {
         return !replica.reachable()
@@ -119,8 +120,8 @@ record AwayReplicaFinder(
     }
 
     /**
-     * Returns whether the node's snapshot places the node in another shard than the primary's shard. The snapshot still
-     * has the shard of a node that does not answer, when the other servers no longer know that shard.
+     * Returns whether the node belonged to another shard than the primary's when the node's maintenance began. The
+     * roles recorded at that time are used because the servers may no longer know the shard of a node that is down.
      */
     private boolean isOfAnotherShard(Situation s, Member node) {
         Member primary = s.target().orElseThrow();
@@ -217,8 +218,8 @@ record AwayReplicaFinder(
         Stream<PodFacts> maintained = peersOf(s, replica)
                 .filter(Peer::begun)
                 .flatMap(peer -> Optional.ofNullable(pods.get(peer.podName())).stream());
-        // Without a maintenance, only a new pod counts as restarting. A server that has crashed in its old pod may
-        // never return.
+        // For a replica without a maintenance, the operator expects a restart only if the pod was recreated. A server
+        // that has crashed in its old pod may never return.
         Stream<PodFacts> deleted =
                 successors(s, replica).filter(pod -> replica.pod().isEmpty() && !pod.terminating());
         return Stream.concat(maintained, deleted)
@@ -266,9 +267,9 @@ record AwayReplicaFinder(
     }
 
     /**
-     * Returns whether that worker also has a primary without a working replica on another worker. The drain of that
-     * worker may then be held too, and the two drains would wait for each other. That worker may also be the worker of
-     * this maintenance.
+     * Returns whether the worker has a primary without a working replica on another worker. The operator may be holding
+     * the drain of that worker for this reason. Waiting for the worker to return could then be a deadlock: each of two
+     * drains would wait for the other to end.
      */
     private static boolean awaitsReplicaToo(ClusterView view, String worker) {
         return view.voters()

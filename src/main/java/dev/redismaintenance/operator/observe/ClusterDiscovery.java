@@ -63,8 +63,8 @@ public final class ClusterDiscovery {
         void ask(MemberSearch members, ConnectionChoice chosen);
 
         /**
-         * Returns a query for the pods that the search has used, and for the pods of the members that are still
-         * missing.
+         * Returns a query that tells which pods to read from Kubernetes next: the pods that the search has used so far,
+         * and the pods of the nodes that the servers list but whose pods are still unknown.
          */
         PodQuery leads(MemberSearch members);
     }

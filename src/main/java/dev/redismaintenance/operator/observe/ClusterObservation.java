@@ -19,8 +19,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What one round of observations has read about a cluster. The decisions for all requests of the cluster are based on
- * this one observation.
+ * The state of one Redis cluster and its pods, as read in one reconciliation. The operator reads it once, and bases the
+ * decisions for all maintenances of that cluster on it.
  *
  * @param first the request at whose pod the search for the cluster began
  * @param recordedIds the node IDs from the snapshots, by pod name. They identify the pods whose servers do not answer
@@ -96,10 +96,10 @@ record ClusterObservation(
     }
 
     /**
-     * Returns this observation extended by a pod that the cluster does not know. That pod is an empty replacement, or
-     * has a new address and does not answer. No server is queried again. Only the request for that pod may treat the
-     * pod as a node. Other requests would record the node in their snapshots, and would tell it the new owners of the
-     * slots that they move.
+     * Returns this observation with one more pod, which the cluster does not know: the pod has restarted empty, or has
+     * a new address and does not answer. No server is queried again. Use the result only for the maintenance of that
+     * pod. Other maintenances would mistake the pod for a member, record it, and send it commands when they migrate
+     * slots.
      */
     ClusterObservation including(
             MaintenanceRequest request, String pod, Optional<NodeId> node, NamespaceMemory namespace, Instant now) {
@@ -117,13 +117,16 @@ record ClusterObservation(
         Map<String, NodeId> ids = new HashMap<>(recordedIds);
         node.ifPresent(id -> ids.put(pod, id));
         ClusterView withPod = viewOf(wider, ids);
-        // the pod's requests belong to the pass of this cluster from now on
+        // Remember that the pod belongs to this cluster, so that its maintenances are reconciled with the cluster's.
         ClusterMemory cluster = namespace.clusters().identify(withPod, records.recordedNodes(request), memory, now);
         return new ClusterObservation(
                 first, found, records, ids, withPod, wider.endpoints(withPod), cluster, takeovers);
     }
 
-    /** Returns the pods whose servers somebody has removed from the cluster, and that still have a setting for the request to restore. */
+    /**
+     * Returns the pods that somebody has removed from the cluster, but whose servers still have the operator's value of
+     * {@code cluster-allow-replica-migration}. The ending maintenance has to restore that setting there too.
+     */
     private List<String> removedWithSetting(MaintenanceRequest request) {
         String name = Setting.ALLOW_REPLICA_MIGRATION;
         Optional<String> pinned = Optional.of(Setting.given(name));

@@ -63,7 +63,7 @@ public record ClusterOverview(Kubernetes kubernetes, ClusterDiscovery discovery)
     public Seen look(String namespace, Predicate<PodFacts> nodes, PodQuery uncached, ServerAnswerCache answers)
             throws KubernetesException {
         List<PodFacts> cached = kubernetes.pods(namespace);
-        // The cache contains a pod that does not look like a Redis server only after a query has asked for that pod.
+        // The pod cache skips pods that do not look like Redis servers, until a query has asked for them.
         boolean cacheMiss = kubernetes.selectsPods() && cached.stream().noneMatch(nodes);
         List<PodFacts> selected = (cacheMiss ? kubernetes.pods(namespace, uncached) : cached)
                 .stream().filter(nodes).toList();

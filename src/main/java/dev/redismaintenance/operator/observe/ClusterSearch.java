@@ -19,14 +19,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds the cluster of one request, and queries all its servers.
+ * Finds the Redis cluster of the pod that a maintenance request names, and queries all its servers.
  *
  * <ol>
- * <li>The search begins at the request's pod. If that pod is down or knows no other node, the search continues at the
- *     pods that the snapshot recorded, or at a server that lists the request's pod. From there, {@link MemberSearch}
- *     finds the other nodes.</li>
- * <li>The pods in all live snapshots of that cluster are queried too, so that the result can be used for every request
- *     of the cluster.</li>
+ * <li>The search begins at that pod. If the pod is down or knows no other node, the search continues at the pods that
+ *     the maintenance recorded at its start, or at a server that lists the pod. From there, {@link MemberSearch} finds
+ *     the other nodes.</li>
+ * <li>The pods that the cluster's other maintenances have recorded are queried too, so that all maintenances of the
+ *     cluster can share the result.</li>
  * </ol>
  */
 final class ClusterSearch implements ClusterDiscovery.Start {
@@ -54,8 +54,8 @@ final class ClusterSearch implements ClusterDiscovery.Start {
 
     /** Returns the pods that are known to be of the cluster before any server is asked. */
     PodQuery recordedPods() {
-        // A snapshot names the pod's controller only if that controller may recreate the pod under another name. The
-        // text has the form "kind name".
+        // A Deployment, for example, recreates a pod under another name. For such pods, the maintenance has recorded
+        // the controller as "kind name", so that the new pod can be found.
         List<Reach.Controller> controllers = ofFirstPod()
                 .flatMap(p -> p.controller().stream())
                 .map(text -> text.split(" ", 2))
@@ -80,8 +80,8 @@ final class ClusterSearch implements ClusterDiscovery.Start {
         Optional<Placement> begun =
                 records.of(first).flatMap(live -> live.snapshot().placement());
         List<PodFacts> recorded = otherPods(ofFirstPod());
-        // A pod that is still down costs a timeout, and so may the other pods on its worker. The recorded pods are then
-        // queried together with this pod, so that the timeouts overlap.
+        // Querying a pod that is down takes a full timeout, and its worker's other pods may be down too. In that case,
+        // query all known pods of the cluster at once, so that the timeouts overlap.
         boolean down = begun.filter(Placement::wasDown).isPresent()
                 && pod.filter(PodFacts::ready).isEmpty();
         members.ask(
@@ -108,8 +108,8 @@ final class ClusterSearch implements ClusterDiscovery.Start {
             members.ask(pod.stream().toList());
         }
         if (!members.leadsOn() && begun.isEmpty()) {
-            // Nearby servers are also queried about a pod with the annotation "ignore", because that annotation takes
-            // effect only if no cluster lists the pod.
+            // If the pod's server cannot be read, ask nearby servers whether their cluster lists the pod. Do so even
+            // for a pod with the annotation "ignore", which has no effect on a cluster member.
             pod.filter(p -> ReadFailureDiagnosis.needsWitnesses(first, p, members, chosen)
                             || (p.reach().ignored() && members.report(p.name()).isEmpty()))
                     .ifPresent(members::askAround);
@@ -141,7 +141,10 @@ final class ClusterSearch implements ClusterDiscovery.Start {
         return done.leads(recorded).and(PodQuery.named(List.of(podName()))).and(PodQuery.named(inMaintenance));
     }
 
-    /** Returns the node ID of each pod according to the snapshots. If they disagree, the pod's own snapshot wins. */
+    /**
+     * Returns the node ID of each pod, as the maintenances recorded it at their start. If they disagree about a pod,
+     * the record of that pod's own maintenance wins.
+     */
     Map<String, NodeId> recordedIds(MemberSearch members) {
         Map<String, NodeId> ids = new HashMap<>();
         List<Placement> live = ofCluster(members).toList();

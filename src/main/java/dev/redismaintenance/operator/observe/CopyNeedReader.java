@@ -17,9 +17,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Reads what Kubernetes says about a pod's eviction before an automatic maintenance copies data for it
- * ({@link EvictionConstraints}). That costs several API calls, so the calls are made only if copying or migrating the shard may be
- * the next step.
+ * Reads two facts that decide whether a shard's data is worth copying before a pod's eviction: whether the pod can
+ * start on another worker, and whether a PodDisruptionBudget would refuse the eviction anyway. That costs several API
+ * calls, so they are made only if a copy or a slot migration may be the next step.
  */
 record CopyNeedReader(Kubernetes kubernetes, MaintenanceRequest self) {
 

@@ -23,8 +23,9 @@ public final class DisruptionBudgetReader {
     private final BudgetForecast forecast;
 
     /**
-     * @param webhook whether the webhook is in use. The closed budget is then ignored, because the webhook lets only
-     *     released pods pass, and the closed budget does not hold those pods
+     * @param webhook whether the webhook is in use. If so, the forecast ignores the "closed" PodDisruptionBudget, which
+     *     holds each pod until the operator allows it to stop. That budget never refuses an eviction that the webhook
+     *     has admitted
      */
     public DisruptionBudgetReader(Kubernetes kubernetes, String namespace, boolean webhook) throws KubernetesException {
         this.kubernetes = kubernetes;

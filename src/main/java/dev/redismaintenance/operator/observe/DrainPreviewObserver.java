@@ -26,12 +26,12 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Previews the drain of each worker of one cluster. It observes the worker as an automatic maintenance would, but
- * creates no maintenance. An instance is used for one check. It has its own memory, so that a preview never influences
- * a real maintenance.
+ * Predicts what would happen to one Redis cluster if a worker were drained now. It reads the same data as a real
+ * drain's maintenance, but creates no NodeMaintenance. Use a new instance for each check of the cluster. An instance
+ * shares no remembered state with real maintenances, so a prediction never influences them.
  */
 public final class DrainPreviewObserver {
-    /** Each pod may need one count of its slots, and a second count if the first count is outdated. */
+    /** Limits how often a preview measures the keys in one pod's slots: once, and again if that result is outdated. */
     private static final int COUNTS_PER_POD = 2;
 
     private final Observer observer;
@@ -121,8 +121,8 @@ public final class DrainPreviewObserver {
     }
 
     /**
-     * Builds the situation of the worker as if the drain had cordoned it. The maintenance counts as begun, so that no
-     * message of the preview says "nothing was changed".
+     * Describes the worker as if a drain had already cordoned it and its maintenance had begun. Otherwise a predicted
+     * refusal would say "nothing was changed", which makes no sense in a preview.
      */
     private WorkerSituation situation(String worker, WorkerPodRehearser.Found found) {
         return new WorkerSituation(

@@ -20,8 +20,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Lists the client connections of the servers that a dry run would affect, and adds to the situation how those clients
- * use the servers.
+ * Reads the client connections of the servers that a planned maintenance would affect. A dry run uses them to tell the
+ * user in advance what the maintenance would mean for those clients.
  */
 record DryRunClientReader(Servers servers, ClientListCache listed, MaintenanceRequest resource, Instant now) {
     Situation addTo(Situation s, Map<NodeId, Endpoint> endpoints) {

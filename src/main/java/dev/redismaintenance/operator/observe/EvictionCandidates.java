@@ -37,8 +37,11 @@ final class EvictionCandidates {
     }
 
     /**
-     * @param present the choice if only the existing workers count
-     * @param withNewNodes the choice if workers that are expected to be added count too
+     * The pods to move, chosen under two assumptions.
+     *
+     * @param present the choice if the pods can move only to existing workers
+     * @param withNewNodes the choice if the pods can also move to workers that an autoscaler or a drain tool is
+     *     expected to add
      */
     record Choices(Choice present, Choice withNewNodes) {
         static final Choices NONE = new Choices(Choice.NONE, Choice.NONE);

@@ -27,15 +27,16 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds the live snapshot of each pod in a namespace, and the requests that use this snapshot. This is a pure function.
+ * Finds the snapshot that is in use ("live") for each pod of a namespace. A snapshot records the roles, slots and
+ * settings to restore after a maintenance. Several maintenance requests for one pod can share it. This class does no
+ * I/O.
  *
  * <ol>
  * <li>A snapshot is live while one of its requests exists, or while the label of a pod names the snapshot.</li>
- * <li>While a request keeps a pod out of service, a further request for that pod is admitted at once. To be admitted
- *     means to share the snapshot.</li>
- * <li>A pod that has left its worker or is restored is an ordinary node. A further request for that pod has to pass the
- *     safety checks for the start of a maintenance, and sees no snapshot until then. The first step of that request
- *     renews the snapshot.</li>
+ * <li>While one request keeps a pod out of service, a second request for that pod shares the snapshot at once. The code
+ *     calls this admission.</li>
+ * <li>A pod that is restored, or has moved to another worker, serves normally again. A second request for that pod must
+ *     first pass the safety checks, and then takes a fresh snapshot.</li>
  * </ol>
  */
 public final class LiveSnapshotIndex {
@@ -71,13 +72,16 @@ public final class LiveSnapshotIndex {
                         .isPresent());
     }
 
-    /** Returns the snapshot with which the request works. */
+    /** Returns the recorded roles, slots and settings from which this maintenance request will restore its pod. */
     Optional<LiveSnapshot> of(MaintenanceRequest m) {
         return ofPod(m.pod())
                 .filter(live -> live.keptOut() || live.record().of(m.uid()).isPresent());
     }
 
-    /** Returns whether the pod has a live snapshot that this request does not share yet. */
+    /**
+     * Returns whether an earlier maintenance still has a snapshot of the pod's roles and slots, which this request
+     * cannot use before it has passed the safety checks.
+     */
     boolean awaitsAdmission(MaintenanceRequest m) {
         return ofPod(m.pod()).isPresent() && of(m).isEmpty();
     }
@@ -86,8 +90,8 @@ public final class LiveSnapshotIndex {
         Optional<SnapshotRequestList> record = of(m).map(LiveSnapshot::record);
         Optional<SnapshotRequestList.Entry> own = record.flatMap(found -> found.of(m.uid()));
         boolean visits = own.filter(SnapshotRequestList.Entry::visits).isPresent();
-        // Users set skipShardsRestore to get out of a stalled restore, so it also ends the restores of the other
-        // requests for this pod.
+        // Several maintenances can share one pod. A user sets skipShardsRestore on one of them to give up a restore
+        // that is stuck, so the others must not retry that restore.
         boolean endsAll = m.spec().isSkipShardsRestore() && !visits;
         boolean shared = record.stream()
                 .flatMap(found -> found.without(m.uid()).requests().stream())
@@ -114,9 +118,9 @@ public final class LiveSnapshotIndex {
     }
 
     /**
-     * Returns where the pod is, as far as its maintenance is concerned. A pod whose slots were migrated stays in
-     * maintenance even on another worker. If it got its slots back there, the slots would have to move twice more when
-     * the pod moves back to its original worker.
+     * Returns whether the maintenance treats its pod as on the worker, away from it, or moving back to it. A pod whose
+     * slots were migrated is always treated as on the worker, so it stays without slots. If it got them back on another
+     * worker, they would have to migrate out and in again when the pod moves back.
      */
     private PodWorkerPresence presence(MaintenanceRequest m, boolean slotsMoved) {
         if (m.owner().isEmpty() || m.scope() != MaintenanceScope.PART || slotsMoved) {
@@ -129,15 +133,15 @@ public final class LiveSnapshotIndex {
                 && m.root().state().goingHome().contains(pod(m).orElseThrow().uid())) {
             return PodWorkerPresence.GOING_HOME;
         }
-        // A pod that has left once still counts as away while it is unscheduled after another eviction, or after the
-        // worker's maintenance has begun to end. The pod need not go into maintenance again in these cases.
+        // A pod that has left the worker once need not go into maintenance again in two cases: it is unscheduled after
+        // another eviction, or the worker's maintenance is already ending. Treat it as still away then.
         boolean stillAway = m.is(Fact.LEFT) && (worker.isEmpty() || (!m.root().wants() && m.wants()));
         return elsewhere || stillAway ? PodWorkerPresence.AWAY : PodWorkerPresence.HERE;
     }
 
     /**
-     * Returns whether the pod has left the worker of this maintenance and is an ordinary node. That ends when the
-     * maintenance takes the pod out of service to move it back.
+     * Returns whether the pod has moved off the worker that is in maintenance, and serves normally on another one. The
+     * result turns false when the operator takes the pod out of service to move it back.
      */
     boolean servesElsewhere(MaintenanceRequest m) {
         boolean closed = pod(m).filter(pod -> pod.closed() && Children.isMarkedBy(m.name(), pod))
@@ -199,9 +203,10 @@ public final class LiveSnapshotIndex {
     }
 
     /**
-     * Returns the existing requests that use the snapshot. A request also counts if only its own progress record names
-     * the snapshot, because earlier versions recorded a shared snapshot only there. An ending request that has handed
-     * the snapshot over to another request takes the snapshot back if that other request disappears.
+     * Returns the existing maintenance requests that restore from the snapshot. Besides those that the snapshot lists,
+     * these are the requests that name the snapshot in their own progress annotation, as earlier operator versions did.
+     * An ending request of the second kind is included only if no listed request exists any more, because it then has
+     * to do the restore itself.
      */
     private List<SnapshotRequestList.Entry> requests(Snapshot snapshot) {
         boolean unused = snapshot.record().requests().stream().noneMatch(entry -> byUid.containsKey(entry.uid()));
@@ -246,7 +251,7 @@ public final class LiveSnapshotIndex {
         return begun.isPresent() ? NodeLocator.of(begun.get(), pods.values(), answers) : pod(m);
     }
 
-    /** Returns the nodes of the cluster as the request's snapshot has them. */
+    /** Returns the nodes that the cluster had when the maintenance of the request's pod began. */
     Set<NodeId> recordedNodes(MaintenanceRequest m) {
         return ofPod(m.pod())
                 .flatMap(live -> live.snapshot().placement())
@@ -254,14 +259,14 @@ public final class LiveSnapshotIndex {
                 .orElse(Set.of());
     }
 
-    /** Returns all snapshots of the namespace, also those that are left over. */
+    /** Returns all stored records of roles and slots in the namespace, including those that no maintenance uses. */
     List<Snapshot> snapshots() {
         return snapshots;
     }
 
     /**
-     * Returns whether the request still asks for maintenance although its pod has left the worker and is an ordinary
-     * node.
+     * Returns whether the maintenance is still requested, but its pod has moved to another worker and serves normally
+     * there.
      */
     boolean isAway(MaintenanceRequest m) {
         return m.wants() && servesElsewhere(m);

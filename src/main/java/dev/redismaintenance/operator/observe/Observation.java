@@ -25,7 +25,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * What one reconciliation has read about a pod and its cluster.
+ * What one reconciliation has read about a pod and its cluster. A snapshot is the record of roles, slots and settings
+ * that a maintenance takes at its start. Its placement says which node had which role and slots.
  *
  * @param pods the pods that were read, by name
  * @param endpoints the address of each node that has a pod
@@ -37,7 +38,7 @@ import java.util.stream.Collectors;
  * @param wanted the snapshot that {@code takeSnapshot} requests
  * @param copies the progress of the replicas' synchronisation
  * @param blocked present if nothing can be decided because the snapshot or the connection settings are unusable
- * @param cluster the memory of the cluster that was found
+ * @param cluster what the operator remembers about this cluster from earlier reconciliations
  */
 public record Observation(
         MaintenanceRequest asked,
@@ -65,7 +66,7 @@ public record Observation(
                 asked, other, pods, endpoints, others, going, loans, guests, live, wanted, copies, blocked, cluster);
     }
 
-    /** Returns the servers that have no room for an atomic migration. */
+    /** Returns the servers that lack the free memory for an atomic slot migration, and must migrate key by key. */
     public Set<NodeId> onlyKeyByKey() {
         return situation.view().all().stream()
                 .filter(m -> Room.onlyKeyByKey(m, situation.rights().keyLoss()))
@@ -73,7 +74,7 @@ public record Observation(
                 .collect(Collectors.toSet());
     }
 
-    /** Returns the Secret and key of the password with which the pod's server was asked, in words. */
+    /** Returns a text for messages that names the Secret and key of the password used for the pod's server. */
     public Optional<String> passwordSource() {
         return situation
                 .node()
@@ -81,7 +82,10 @@ public record Observation(
                 .flatMap(server -> server.settings().source());
     }
 
-    /** Returns the refusal for {@code blocked}, unless the request can do without the snapshot or the servers. */
+    /**
+     * Returns a refusal if the connection settings or the recorded roles are unusable. Returns empty if the maintenance
+     * is ending and does not need them.
+     */
     public Optional<Decision> hindrance(boolean outOfPatience) {
         return blocked.filter(b -> !canEndDespite(b, outOfPatience) && !neverBegun())
                 .map(Trouble::refusal);
@@ -96,9 +100,9 @@ public record Observation(
     }
 
     /**
-     * Returns whether the maintenance can end despite the problem. With skipShardsRestore, the end needs no snapshot.
-     * Invalid connection settings still block the end until its deadline, because the operator tries to reset the
-     * server's settings even with skipShardsRestore.
+     * Returns whether the maintenance can end despite the problem. With skipShardsRestore, the operator restores no
+     * roles, so it does not need their record. It still tries to reset the server's settings. Invalid connection
+     * settings therefore block the end until the wait has timed out ({@code outOfPatience}).
      */
     private boolean canEndDespite(Trouble blocked, boolean outOfPatience) {
         return asked.spec().isSkipShardsRestore()

@@ -27,8 +27,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds the other maintenances of a cluster, and describes as a {@link Peer} how each relates to the request that is
- * being decided.
+ * Finds the other maintenances of the same Redis cluster, so that one maintenance can tell whether it has to wait for
+ * them. Each is described as a {@link Peer}.
  */
 final class OtherMaintenanceFinder {
     private final LiveSnapshotIndex records;
@@ -76,9 +76,9 @@ final class OtherMaintenanceFinder {
     }
 
     /**
-     * Returns whether another request for the same pod affects this request. A request that does not share the pod's
-     * snapshot yet counts only while it is about to stop the pod. It then only keeps the pod from moving back to its
-     * original worker and from taking its role back.
+     * Returns whether this maintenance has to consider {@code m}, a second maintenance of the same pod. If {@code m}
+     * has not begun, it matters only while it is about to stop the pod. Restoring the pod's role, or moving the pod
+     * back to its worker, would then be wasted.
      */
     private boolean concernsOwnPod(MaintenanceRequest m) {
         MaintenanceStage stage = m.stage();
@@ -96,8 +96,8 @@ final class OtherMaintenanceFinder {
     }
 
     /**
-     * Returns whether the request belongs to this cluster. The nodes in its snapshot count too, because no server knows
-     * a pod that has lost its data until the pod's maintenance has joined it to the cluster again.
+     * Returns whether the maintenance request is for a pod of this cluster. No server knows a pod that has restarted
+     * without its data, so the nodes that the request recorded at its start are checked too.
      */
     private boolean isOfCluster(MaintenanceRequest m) {
         Stream<NodeId> recorded = placement(m).stream().flatMap(p -> p.positions().keySet().stream());
@@ -106,9 +106,9 @@ final class OtherMaintenanceFinder {
     }
 
     /**
-     * Returns peers for the pods on other workers that are about to stop but have no NodeMaintenance yet. These are the
-     * pods of a drain that has just begun, and this request's own pod if the maintenance of its current worker is about
-     * to include it.
+     * Returns the pods on other workers that are about to stop but have no NodeMaintenance yet, for example because a
+     * drain has just begun. This includes the own pod if it has moved to a worker that is now going into maintenance
+     * too.
      */
     private Stream<Peer> stoppingWithoutMaintenance() {
         Optional<String> home = ownWorker.map(worker -> worker.spec().getNodeName());
@@ -184,8 +184,8 @@ final class OtherMaintenanceFinder {
         boolean left = m.wants() && records.presence(m) != PodWorkerPresence.HERE;
         boolean queuedOnPod = isOfOwnPod(m) && records.awaitsAdmission(m);
         boolean yields = left && isOfOwnPod(m) && goesBeforeReturnOf(m);
-        // If the pod has left its worker, the worker's request tells whether the worker is released. The stage of that
-        // pod says nothing about the pods that remain on the worker.
+        // Find out whether the operator has allowed the other maintenance's worker to shut down. If the pod has left
+        // that worker, only the worker's own NodeMaintenance can tell, because other pods may still be there.
         boolean released = (m.is(Fact.LEFT) ? m.root() : m).releases()
                 && m.wants()
                 && m.root().wants();
@@ -196,7 +196,7 @@ final class OtherMaintenanceFinder {
                 && m.spec().isSkipShardsRestore();
         Set<Peer.Is> is = Peer.Is.of(Map.ofEntries(
                 Map.entry(Peer.Is.WANTING, m.holds() && !queuedOnPod),
-                // Another maintenance of the same pod shares the snapshot, so this request does not wait for it.
+                // Two maintenances of the same pod restore the same recorded roles, so neither waits for the other.
                 Map.entry(Peer.Is.BEGUN, !isOfOwnPod(m) && records.hasBegun(m)),
                 Map.entry(Peer.Is.SETTLED, settled),
                 Map.entry(Peer.Is.OPENING, isOfOwnPod(m) && opens),
@@ -211,8 +211,8 @@ final class OtherMaintenanceFinder {
                         Peer.Is.HOMEWARD,
                         left && !yields && records.presence(m) == PodWorkerPresence.GOING_HOME && !stage.stalled()),
                 Map.entry(Peer.Is.REJOINING, !stage.stalled() && isRejoining(m))));
-        // The owner's nodeName is preferred, because it cannot change. The recorded worker can differ if the pod moved
-        // before its request began to use the snapshot.
+        // Find the worker that the other maintenance services. Prefer the immutable nodeName of its owner. The recorded
+        // worker can be another one, if the pod had moved before that maintenance began.
         Optional<String> serviced = worker.map(o -> o.spec().getNodeName())
                 .or(() -> records.admission(m).worker());
         return new Peer(m.name(), m.pod(), node(m), serviced, order.place(m, self, is, replicates(m)));
@@ -221,21 +221,21 @@ final class OtherMaintenanceFinder {
     private boolean isSettled(MaintenanceRequest m, MaintenanceStage stage, boolean sibling) {
         boolean aboutToReturn =
                 sibling && stage.servesNothing() && m.returns() && records.presence(m) == PodWorkerPresence.HERE;
-        // A queued update does not block evictions. The update may be waiting for a pod that cannot be restored, and
-        // that pod must not hold up evictions as well.
+        // An eviction does not wait for a rolling update that is itself still waiting to begin. That update may be
+        // stuck behind a broken pod, which would then block drains as well.
         boolean queuedUpdate =
                 m.isUpdate() && !self.isUpdate() && stage == MaintenanceStage.QUEUED && !records.hasBegun(m);
-        // This request does not wait for a primary that is itself waiting for this replica, either to move off their
-        // common worker or to return to service.
+        // Avoid a deadlock: the other pod may be a primary that waits for this replica to move to another worker or to
+        // return to service. This replica's maintenance then does not wait for that primary.
         boolean awaitsReplica = stage == MaintenanceStage.COPYING
                 && awaitedReplicas(sibling).anyMatch(replica -> isPrimaryOf(replica, m));
         return isOfOwnPod(m) || queuedUpdate || awaitsReplica || (stage.settled() && !aboutToReturn);
     }
 
     /**
-     * Returns the requests of the replicas that must not be blocked by a primary that waits for them. If this pod is
-     * returning to service, all returning pods count. Otherwise two returning replicas could each wait for the primary
-     * of the other replica.
+     * Returns the maintenances of the replicas whose waiting primaries this maintenance ignores, to avoid a deadlock.
+     * While this pod returns to service, these are all returning pods. Example: primary A waits for its replica a, and
+     * B for b. If a waited for B's maintenance and b for A's, none would proceed.
      */
     private Stream<MaintenanceRequest> awaitedReplicas(boolean sibling) {
         if (!self.wants()) {
@@ -257,7 +257,8 @@ final class OtherMaintenanceFinder {
                 .orElseGet(() -> Optional.ofNullable(pods.get(m.pod()))
                         .filter(PodFacts::running)
                         .isPresent());
-        // If the snapshot recorded the node while it was a borrowed spare, the node has no shard once it is given back.
+        // Find the slots of the node's own shard. An empty primary that was only lent to a shard when its role was
+        // recorded has no shard of its own.
         SlotRanges home =
                 placement(m).map(p -> p.asOf(view).shardSlots(p.node())).orElse(SlotRanges.NONE);
         return empty
@@ -282,8 +283,9 @@ final class OtherMaintenanceFinder {
     }
 
     /**
-     * Returns whether somebody else has changed the request's node, for example by removing it from the cluster. A
-     * removed node appears in no view, so only the recorded {@link ObservedServerProcess} shows the removal.
+     * Returns whether a person or another operator has changed the role of the request's node, or has removed the node
+     * from the cluster. The servers no longer list a removed node, so that case is read from the maintenance's
+     * annotation.
      */
     private boolean isChangedByOthers(MaintenanceRequest m) {
         boolean removed =
@@ -300,9 +302,9 @@ final class OtherMaintenanceFinder {
     }
 
     /**
-     * Returns whether the request's pod is still to be stopped, so that other pods postpone their return to service. A
-     * released pod counts until the drain has repeated its eviction. A rolling update does not count. The update
-     * continues only when its previous pod is restored, and only its first pod could wait for the return of other pods.
+     * Returns whether the request's pod is about to stop, in which case other pods postpone their return to service.
+     * That lasts until the drain has retried its eviction. The result is false for a rolling update: it stops a pod
+     * only after the previous pod has returned, so postponing that return would block the update.
      */
     private boolean isAboutToStop(MaintenanceRequest m, MaintenanceStage stage) {
         boolean asked = Optional.ofNullable(pods.get(m.pod()))
@@ -314,8 +316,8 @@ final class OtherMaintenanceFinder {
     }
 
     /**
-     * Returns whether the node serves its shard as the primary or as a connected replica. A running node also counts if
-     * its primary is down, because no node can replicate from that primary.
+     * Returns whether the node works as the primary or as a connected replica of its shard. The result is also true for
+     * a running node whose primary is down, because the broken link is not that node's fault.
      */
     private boolean replicates(MaintenanceRequest m) {
         Optional<Member> node = node(m).flatMap(view::member).filter(Member::reachable);
@@ -330,8 +332,8 @@ final class OtherMaintenanceFinder {
     }
 
     /**
-     * Returns whether the snapshots place the other request's node in the same shard as this request's node. The
-     * current view no longer shows the common shard once a spare has replaced one of the two nodes.
+     * Returns whether the nodes of the two maintenances were in the same shard when their maintenances began. The
+     * current roles cannot tell, because the operator may have replaced one of them with a node from elsewhere.
      */
     private boolean beganInOwnShard(MaintenanceRequest m) {
         return recordedSlots(m).intersects(recordedSlots(self));

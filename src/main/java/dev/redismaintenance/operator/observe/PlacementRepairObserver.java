@@ -33,8 +33,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Observes a cluster for the repair of its placement. The pass that repairs and the check that writes the
- * ProtectedCluster both use this class, so the status shows the steps that the pass takes.
+ * Reads a cluster to decide how to spread its primaries and replicas over the workers. The code that makes these
+ * changes and the code that reports them in the ProtectedCluster both use this class, so they see the same steps.
  */
 public record PlacementRepairObserver(Kubernetes kubernetes, ClusterDiscovery discovery) {
 
@@ -52,8 +52,8 @@ public record PlacementRepairObserver(Kubernetes kubernetes, ClusterDiscovery di
         ClusterOverview.Seen found = new ClusterOverview(kubernetes, discovery)
                 .look(namespace, pod -> seeds.contains(pod.name()), PodQuery.named(seeds), answers);
         ClusterView view = CredentialNumbering.addTo(found.view(), found.endpoints());
-        // Permissions and the managing operator are checked only before a change. A change that has begun has already
-        // passed these checks.
+        // Check the Redis user's permissions, and whether another operator manages the cluster, only before the repair
+        // begins to change roles. A change that is under way has already passed these checks.
         boolean plans = request.report().repair().change().isEmpty() && PlacementRepairSearch.isNeeded(view);
         Map<NodeId, List<String>> denied = plans ? denied(view, found.endpoints(), answers) : Map.of();
         Situation cluster = new Situation(
@@ -116,8 +116,8 @@ public record PlacementRepairObserver(Kubernetes kubernetes, ClusterDiscovery di
     }
 
     /**
-     * Returns a clause that names a member of the cluster that has not opted in. Such a pod blocks the repair, because
-     * its owner has not allowed any change.
+     * Returns a message part that names a pod of the cluster for which automatic maintenance is not enabled. The
+     * operator then does not spread primaries and replicas, because that pod's owner has not allowed any change.
      */
     private static Optional<String> memberWithoutOptIn(PlacementRepairRequest request, ClusterView view) {
         Set<String> own = request.pods().stream().map(PodFacts::name).collect(Collectors.toSet());

@@ -117,9 +117,9 @@ public final class PodLocationReader {
     }
 
     /**
-     * Returns whether a deleted automatic maintenance still waits for its pods to move back to the worker. This
-     * requires the webhook, because only then can the worker get its next maintenance during the wait. There is no wait
-     * if a person has deleted the maintenance, because that person wants it gone.
+     * Returns whether the deleted automatic maintenance of a worker still waits for its evicted pods to move back. It
+     * waits only if the webhook started it, because without the webhook the wait would block the worker's next
+     * maintenance. It does not wait if a person has deleted it, because that person wants it gone.
      */
     private static boolean awaitsHome(MaintenanceRequest worker, Instant now) {
         return worker.requestedBy().isPresent()
@@ -161,10 +161,9 @@ public final class PodLocationReader {
     }
 
     /**
-     * Returns the pods that should move back to the worker. The move costs one restart, during which the pod serves
-     * nothing. A pod that has lost its node ID is left out, because it would copy its shard again, or would find the
-     * files of its forgotten ID on that worker. A pod without a volume claim is left out too, because it loses its ID
-     * at every move.
+     * Returns the pods that should move back to the worker after its maintenance, which costs each pod one restart. Two
+     * kinds of pods stay where they are. A pod without a volume claim loses its data and node ID at every move. A pod
+     * that has already lost its node ID would copy its shard again, or find its obsolete files on the worker.
      */
     private Set<String> returning(String machine, List<MaintenanceRequest> children, Map<String, PodLocation> locations)
             throws KubernetesException {

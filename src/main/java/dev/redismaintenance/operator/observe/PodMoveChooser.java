@@ -12,8 +12,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Rehearses the maintenance of the pods that one cluster has on a worker, and decides whether some of these pods should
- * first move to another worker.
+ * Simulates the maintenance of the pods that one cluster has on a worker, and decides whether some of these pods should
+ * first move to another worker. For example, moving a replica off its primary's worker allows a failover instead of a
+ * slot migration.
  */
 record PodMoveChooser(EvictionCandidates movers) {
 
@@ -26,15 +27,16 @@ record PodMoveChooser(EvictionCandidates movers) {
         WorkerRehearsal plain = WorkerRehearsal.of(candidates);
         boolean awaited =
                 e.resource().automatic() && candidates.stream().anyMatch(c -> isAwaitedByPrimary(c.situation()));
-        // Moving a replica is preferred to borrowing a spare. A drain evicts the replica anyway, and the replica can
-        // then take over on its new worker.
+        // If the plan would fail over to a node borrowed from outside the shard, try to move the shard's own replica
+        // instead. A drain evicts that replica anyway, and it can take over on its new worker.
         boolean borrows = e.resource().automatic() && plain.promotesSpare();
         if (!e.evicting().whenNeeded() || !(awaited || borrows || plain.movesSlotsOrFails())) {
             return plain;
         }
         boolean refused = plain.refused();
         EvictionCandidates.Choices choices = movers(e, candidates, refused);
-        // A new worker may never be added, so the plan relies on a new worker only if nothing else helps.
+        // First try to move the pods to existing workers. Rely on a worker that is yet to be added only if the
+        // maintenance would otherwise be refused, because that worker may never come.
         Optional<WorkerRehearsal> moving = moving(candidates, choices.present(), plain)
                 .map(r -> e.resource().requestedBy().isPresent() ? r.movingTogether() : r)
                 .or(() -> refused
@@ -42,8 +44,8 @@ record PodMoveChooser(EvictionCandidates movers) {
                         : Optional.empty());
         boolean awaitsSibling =
                 candidates.get(0).situation().peers().stream().anyMatch(p -> p.is(Peer.Is.SIBLING) && !p.settled());
-        // A pod that cannot move is not reported while a PodDisruptionBudget delays the copy of its shard. No pod has
-        // to move once the budget allows that copy.
+        // Report the pods that cannot move only if they are the real obstacle. They are not if the maintenance just
+        // waits for a PodDisruptionBudget: once the budget allows it, the shard is copied and no pod has to move.
         troubles.putAll(
                 refused && moving.isEmpty() && !awaitsSibling && !plain.awaitsBudget()
                         ? choices.present().troubles()
@@ -64,9 +66,9 @@ record PodMoveChooser(EvictionCandidates movers) {
     }
 
     /**
-     * Returns the rehearsal in which the chosen pods move first, if it is better than the plain rehearsal. It can
-     * succeed although some pods cannot move, because their shards may migrate their slots to a shard whose pod can
-     * move.
+     * Simulates the maintenance with the chosen pods moved to other workers first. Returns that plan if it is better
+     * than {@code plain}, the plan without moves. It can work even if some pods cannot move, because their slots can
+     * migrate to a shard whose pod has moved.
      */
     private static Optional<WorkerRehearsal> moving(
             List<WorkerRehearsal.Candidate> candidates, EvictionCandidates.Choice choice, WorkerRehearsal plain) {

@@ -11,7 +11,10 @@ import java.util.List;
  * The search therefore starts with the known pods, and adds the pods that the answers point to.
  */
 final class PodSearch {
-    /** One answer of a server names all members, so more rounds are needed only while pods keep changing. */
+    /**
+     * Limits how often the search reads further pods. One {@code CLUSTER NODES} reply lists all members, so repetitions
+     * are needed only while pods keep changing.
+     */
     private static final int ROUNDS = 3;
 
     private final Kubernetes kubernetes;

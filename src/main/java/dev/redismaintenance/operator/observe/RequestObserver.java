@@ -51,8 +51,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Builds the observation for one request from the shared observation of its cluster. It adds the request's pod, its
- * snapshot, and its relation to the other requests.
+ * Collects everything that the decision about one pod's maintenance needs. It starts from the state of the cluster,
+ * which all maintenances share. It adds the pod, the roles and slots to restore, and the other maintenances.
  */
 final class RequestObserver {
 
@@ -122,7 +122,7 @@ final class RequestObserver {
 
     /**
      * @param moving the slot migration that was running before the servers were queried
-     * @param preflight whether to ask the servers which commands the operator's Redis user may not run
+     * @param preflight whether to ask the servers which commands their ACL denies to the operator
      */
     Observation observe(Optional<SlotsSeen> moving, boolean preflight, ServerAnswerCache answers)
             throws KubernetesException {
@@ -144,8 +144,9 @@ final class RequestObserver {
                 records.awaitsAdmission(self),
                 new StoppedPodFinder(self.namespace(), members, chosen).of(pod, view, pods.values()),
                 movesFirst(view, node.flatMap(view::member)));
-        // The confirmation of a release does not look for slots that were left in the middle of a migration. A single
-        // observation cannot detect such slots, and counting their keys may wait for a server that does not answer.
+        // Look for slots that an abandoned migration has left half moved. Skip this when the operator only confirms
+        // that a pod may stop: one reading cannot tell an abandoned migration from a running one, and counting the keys
+        // may hang on a server that does not answer.
         SlotRanges ours = choice.recorded().map(r -> r.ours(view)).orElse(SlotRanges.NONE);
         SlotRanges left = sources.purpose() == Purpose.RELEASE
                 ? SlotRanges.NONE
@@ -185,9 +186,9 @@ final class RequestObserver {
     }
 
     /**
-     * Returns whether the pod is a drained replica that has to move off its primary's worker before it can take over.
-     * Checking the scheduling rules costs API calls, so this is done only for a stalled request, which alone needs the
-     * answer.
+     * Returns whether a drain wants to evict this replica, and the replica has to move off its primary's worker before
+     * it can take over. Checking where the pod can run costs API calls, so it is done only if the maintenance is
+     * stalled.
      */
     private boolean movesFirst(ClusterView view, Optional<Member> node) throws KubernetesException {
         boolean drained = pod.flatMap(p -> p.leave().request())
@@ -206,8 +207,9 @@ final class RequestObserver {
         boolean forced = pod.flatMap(PodFacts::kubernetesNode)
                 .filter(memory.drains().forced()::contains)
                 .isPresent();
-        // A worker that will shut down regardless cannot wait for the maintenance of another worker. A request with
-        // giveUpWhenRefused, as rladmin and the REST API create it, cannot wait either.
+        // Normally a primary waits for a replica that another maintenance keeps out of service. It cannot wait if its
+        // worker will shut down anyway, or if the spec has giveUpWhenRefused, which kubectl rladmin and the REST API
+        // set.
         boolean cannotWait = forced || self.root().spec().isGiveUpWhenRefused();
         Situation withAway =
                 cannotWait || confirms ? plain : new AwayReplicaFinder(kubernetes, self, pods, going).addTo(plain);
@@ -253,8 +255,8 @@ final class RequestObserver {
     }
 
     /**
-     * Returns the live snapshots of the other pods. Leftover snapshots are ignored, because the slots and spares that
-     * they record were given back long ago or never will be.
+     * Returns the snapshots (recorded roles and slots) of the other pods that are in maintenance. Snapshots that no
+     * maintenance uses are ignored, because the changes in them were undone long ago or never will be.
      */
     private List<Snapshot> ofOtherPods() {
         Optional<String> own =
@@ -294,8 +296,9 @@ final class RequestObserver {
     }
 
     /**
-     * Returns the overridden safety checks. The overrides of a worker's maintenance apply only to a pod whose
-     * maintenance began on that worker, because anybody can put an owner reference on a NodeMaintenance.
+     * Returns the safety checks that the user has switched off with overrideGates. A pod inherits them from a worker's
+     * NodeMaintenance only if the pod's maintenance began on that worker. An owner reference alone is no proof, because
+     * anybody can add one.
      */
     private Overrides overrides(SnapshotChoice choice) {
         Optional<String> worker = choice.recorded()
@@ -331,8 +334,8 @@ final class RequestObserver {
         Optional<Snapshot> named = name.isEmpty() ? Optional.empty() : kubernetes.snapshot(self.namespace(), name);
         boolean serves =
                 members.report(podName).filter(r -> !r.own().slots().isEmpty()).isPresent();
-        // If the pod has a live snapshot, no snapshot is offered as a leftover, because another request may still use
-        // it.
+        // A maintenance can restore from the roles that an earlier one recorded and left behind. Offer no such record
+        // while the pod has one in use, because another maintenance may still need it.
         List<Snapshot> leftovers = records.ofPod(self.pod()).isPresent() ? List.of() : records.snapshots();
         SnapshotChoice.Claim claim = new SnapshotChoice.Claim(
                 self.pod(),
@@ -353,8 +356,8 @@ final class RequestObserver {
         if (begun) {
             return view.blind() ? Optional.of(failure.ofCluster()) : failure.ofPod(view, node);
         }
-        // A pod that is asked to stop may do so if it is no cluster node. This holds whichever request observes the
-        // pod.
+        // The operator need not hold a pod that is no member of a Redis cluster. So if somebody wants to stop the pod,
+        // check for that case, whichever maintenance is reading the pod.
         Optional<PodFacts> asked = pod.filter(p -> p.leave().request().isPresent());
         if (!members.leadsOn()
                 && asked.filter(p -> p.reach().ignored() && PodClassifier.isSingle(p, pods.values().stream()))

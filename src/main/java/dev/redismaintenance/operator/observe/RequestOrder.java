@@ -23,36 +23,35 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Orders the requests for the pods of a cluster. It decides which request goes first, and which request has to give up
- * its turn. A turn is the time in which a request acts while conflicting requests wait. A request waits for an earlier
- * request only if the safety check NoOtherOperation finds a conflict between the two. This is a pure function.
+ * Decides which of two conflicting maintenance requests in one cluster goes first. The request that goes first has the
+ * "turn": it acts while the other waits. The safety check NoOtherOperation decides whether two requests conflict. This
+ * class does no I/O.
  *
  * <ol>
  * <li>A request that has begun goes first. The requests for the other pods of its worker go first too, because two
  *     half-drained workers would otherwise wait for each other.</li>
- * <li>Among requests that are equally far, the older request goes first. A drain that only a taint has announced is
- *     last.</li>
+ * <li>Otherwise the older request goes first. A drain that an autoscaler has only announced with a taint is last.</li>
  * <li>An automatic request keeps its turn until its pod serves again, unless that takes too long.</li>
- * <li>An automatic request gives up its turn if its pod is not evicted while another request waits. Drain tools choose
- *     their own order of workers and do not publish it, so the operator may have prepared the wrong worker first.</li>
+ * <li>An automatic request gives up its turn if its pod is not evicted while another request waits. Drain tools do not
+ *     publish their order of workers, so the operator may have prepared the wrong worker first.</li>
  * </ol>
  */
 public final class RequestOrder {
     /**
-     * How long a worker keeps its turn while none of its pods is evicted. Drains retry every few seconds, and
-     * cluster-autoscaler gives up after two minutes.
+     * How long a worker's maintenance may keep other drains waiting while none of its pods is evicted. Drains retry
+     * every few seconds, and cluster-autoscaler gives up after two minutes.
      */
     public static final Duration TURN = Duration.ofSeconds(30);
     /** How long to wait for an evicted pod to be scheduled. That takes seconds if a worker has room. */
     private static final Duration SCHEDULING_TIME = Duration.ofSeconds(10);
     /**
-     * How long the eviction of a single pod keeps its turn against other single evictions without being repeated. The
-     * Vertical Pod Autoscaler repeats its evictions every minute.
+     * How long the maintenance for one pod's eviction keeps other such evictions waiting, in the hope that the refused
+     * eviction is retried. The Vertical Pod Autoscaler retries every minute.
      */
     private static final Duration EVICTION_PAUSE = Duration.ofSeconds(90);
     /**
-     * Each unused turn doubles the length of the next turn. This limit only prevents an overflow, because the longest
-     * turn lasts about a year.
+     * Each time a drain goes first but evicts nothing, its next attempt gets twice as much time. This limit only
+     * prevents an overflow: twenty doublings give about a year.
      */
     private static final int MOST_DOUBLINGS = 20;
 
@@ -61,8 +60,8 @@ public final class RequestOrder {
     private final Map<String, PodFacts> pods;
     private final DrainActivity drains;
     /**
-     * The pods whose maintenances have begun, by the UID of their worker's request. A pod without such a request is
-     * listed under the UID of its own request.
+     * The pods whose maintenances have begun. The key is the UID of the worker's NodeMaintenance that owns the pod's
+     * NodeMaintenance, or the UID of the latter if it has no owner.
      */
     private final Map<String, Set<String>> begun;
 
@@ -86,8 +85,8 @@ public final class RequestOrder {
     }
 
     /**
-     * Returns the given facts about the other request, extended by the facts that say whether the other request goes
-     * before the own request.
+     * Returns {@code facts}, which describe the maintenance {@code other}, plus the flags that say whether {@code own}
+     * has to wait for {@code other}.
      *
      * @param replicates whether the node of the other request serves its shard, or cannot replicate only because its
      *     primary is down
@@ -100,21 +99,23 @@ public final class RequestOrder {
         boolean started =
                 begun.getOrDefault(other.root().uid(), Set.of()).stream().anyMatch(pod -> !pod.equals(own.pod()));
         Set<Is> is = new HashSet<>(facts);
-        // An update continues only when its previous pod serves again, so that a bad update stops at its first pod.
+        // In a rolling update, each pod waits until the previous pod serves again. A broken new version therefore takes
+        // down only one pod.
         is.addAll(Is.of(
                 Map.of(Is.EARLIER, isEarlier(other, own), Is.EXCLUSIVE, overtakes || (hasTurn && own.isUpdate()))));
-        // A pod that is moving back to its worker gives way to every waiting request. Its maintenance therefore gets no
-        // precedence over a stalled request, whose refusal would otherwise turn into a wait.
+        // Moving a pod back to its worker is never urgent, so a stalled maintenance is not queued behind that move. Its
+        // status would otherwise say that it waits, and hide the refusal that a person has to fix.
         boolean staysRefused = own.effective().stage() == MaintenanceStage.STALLED
                 && records.presence(other) == PodWorkerPresence.GOING_HOME;
         return staysRefused ? is : withPrecedence(is, hasTurn || overtakes, started);
     }
 
     /**
-     * Adds the facts that say up to which point the other request goes first: until a pod of the own worker has begun,
-     * until the own pod has begun, or at every step.
+     * Adds the flags that say when a maintenance has to wait for another one: before the first pod of its worker begins
+     * ({@code BEFORE_WORKER}), before its own pod begins ({@code BEFORE_POD}), or before every step
+     * ({@code BEFORE_STEP}).
      *
-     * @param hasTurn whether the other request has the turn, so that it goes first even while it takes no steps
+     * @param hasTurn whether the other maintenance goes first even while it is idle, for example while its pod restarts
      * @param started whether the other request, or the request for another pod of its worker, has begun
      */
     public static Set<Is> withPrecedence(Set<Is> facts, boolean hasTurn, boolean started) {
@@ -178,9 +179,9 @@ public final class RequestOrder {
     }
 
     /**
-     * Returns whether the automatic request {@code m} has the turn, so that the own request has to wait. A pod that
-     * cannot be restored loses its turn. It keeps blocking only the next pod of an update, and only if its own update
-     * may have caused the failure.
+     * Returns whether the automatic maintenance {@code m} goes first, so that {@code own} has to wait. If the pod of
+     * {@code m} cannot be restored, nobody waits for it, with one exception. If a rolling update has left that pod
+     * unable to replicate, the update's next pod still waits, because the new version may be broken.
      */
     private boolean hasTurn(MaintenanceRequest m, MaintenanceRequest own, boolean replicates) {
         boolean stuck =
@@ -198,16 +199,16 @@ public final class RequestOrder {
     }
 
     /**
-     * Returns whether the return to service of the pod or its worker is postponed. A pod whose slots return last stays
-     * in maintenance while its worker's maintenance waits, for example for an uncordon.
+     * Returns whether the operator has postponed the pod's return to service. That includes a pod that stays in
+     * maintenance because the end of its worker's maintenance is postponed, for example until an uncordon.
      */
     private static boolean isPostponed(MaintenanceRequest m) {
         return m.stage() == MaintenanceStage.POSTPONED || (m.wants() && m.root().stage() == MaintenanceStage.POSTPONED);
     }
 
     /**
-     * Returns whether the other requests still wait for this request's pod to serve again. Once they stop waiting,
-     * their safety checks count the pod as down.
+     * Returns whether other maintenances should still wait for this request's pod to serve again. After a time limit
+     * they go ahead, and their safety checks treat the pod as down.
      */
     private boolean isAwaited(MaintenanceRequest m) {
         Whereabouts pod = drains.of(m.uid());
@@ -219,7 +220,10 @@ public final class RequestOrder {
         return !pod.fails() && (inTime || !m.root().wants());
     }
 
-    /** Returns the actions that end the automatic maintenances which block other requests without using their turn. */
+    /**
+     * Finds the automatic maintenances that keep others waiting without need, for example because their drain has
+     * stopped evicting. Returns an instruction to end each of them.
+     */
     public List<DrainAction.End> givingWay() {
         return requests.stream()
                 .filter(m -> m.wants() && m.root().wants() && m.snapshot().isPresent())
@@ -235,7 +239,7 @@ public final class RequestOrder {
                 .toList();
         List<MaintenanceRequest> automatic =
                 waiting.stream().filter(other -> demand(other).isPresent()).toList();
-        // A node that has moved no slots and borrows no spare is an ordinary replica as soon as its maintenance ends.
+        // Ending the maintenance is quick if it has migrated no slots and has borrowed no node from outside the shard.
         boolean ordinary = pods.containsKey(m.pod()) && !records.movedSlots(m) && !records.borrows(m);
         Pods place = drains.of(m.uid()).place();
         if (place == Pods.ELSEWHERE && !ordinary) {
@@ -260,9 +264,9 @@ public final class RequestOrder {
     }
 
     /**
-     * Returns whether the request {@code m} has left its turn unused for so long that the waiting request gets the
-     * turn. Each turn without an eviction doubles the length of the next turn, and a paused drain gives way at once
-     * only the first time. These rules keep two competing drain tools from taking the turn from each other for ever.
+     * Returns whether {@code m} has gone without an eviction for so long that the waiting maintenance {@code other}
+     * goes first. The limit starts at {@link #TURN}, and doubles each time {@code m} wastes it. A paused drain gives
+     * way at once, but only the first time. Without these rules, two drain tools could displace each other for ever.
      */
     private boolean losesTurn(MaintenanceRequest m, Demand demand, MaintenanceRequest other) {
         Signal waiting = demand(other).orElseThrow().signal();
@@ -276,9 +280,9 @@ public final class RequestOrder {
     }
 
     /**
-     * Returns whether the pod still exists although the webhook has admitted its eviction, which means that a
-     * PodDisruptionBudget has refused the eviction. A longer turn would not help this pod. A waiting update can use the
-     * turn, because no budget holds an update.
+     * Returns whether a PodDisruptionBudget has refused the pod's eviction. The sign is that the pod still exists
+     * although the webhook has admitted the eviction. More time would not help this pod, so a waiting rolling update,
+     * which budgets do not affect, should go first.
      */
     private boolean isEvictionRefusedByBudget(MaintenanceRequest m) {
         return Optional.ofNullable(pods.get(m.pod()))
@@ -287,8 +291,8 @@ public final class RequestOrder {
     }
 
     /**
-     * Returns whether the request is for a pod of an update whose previous pod does not serve again yet. The update
-     * could not use a turn during that time.
+     * Returns whether the request is for a pod of a rolling update whose previous pod does not serve again yet. The
+     * update cannot continue anyway, so no other maintenance has to give way to it.
      */
     private boolean awaitsPreviousPodOfUpdate(MaintenanceRequest m) {
         return m.isUpdate()

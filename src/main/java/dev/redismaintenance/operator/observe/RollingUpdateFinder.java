@@ -32,8 +32,8 @@ record RollingUpdateFinder(
     private static final String STATEFUL_SET = "StatefulSet ";
 
     List<Rollout> of(ClusterView view) throws KubernetesException {
-        // Requests that come from the webhook need not wait for the whole update. The webhook holds the update for as
-        // long as a drain has its turn, and an evicted pod comes back with the new revision.
+        // A maintenance that the webhook has started need not wait until a rolling update has finished. The webhook
+        // pauses the update while a drain proceeds, and an evicted pod comes back with the new revision.
         if (self.isOfSinglePod() || (self.requestedBy().isPresent() && self.wants())) {
             return Rollout.paced(view, pods.values(), plans(Rollout.owners(view, pods.values())));
         }

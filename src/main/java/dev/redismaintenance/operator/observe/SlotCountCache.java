@@ -23,9 +23,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Counts the contents of slots for the previews of drains, and caches the results. Querying every key costs a server
- * seconds, so a result is reused for a hundred times as long as the count took. A slow count continues in the
- * background. The class is thread-safe.
+ * Measures how much data slots hold, to predict whether a drain could migrate them, and caches the results. Querying
+ * every key costs a server seconds. A result is therefore reused for a hundred times as long as it took, for example
+ * 200 seconds after a count of 2 seconds. A slow count continues in the background. The class is thread-safe.
  */
 public final class SlotCountCache {
     private static final int KEPT_FACTOR = 100;
@@ -38,8 +38,8 @@ public final class SlotCountCache {
     private static final Duration LONGEST_KEPT = Duration.ofHours(1);
 
     /**
-     * A result that no preview has used yet is kept this much longer. A slow count ends after its check, and the next
-     * check is at most this far away.
+     * The extra time for which an unused result stays cached. A slow count of keys ends after the check of the cluster
+     * that started it, and must survive until the next check, which is at most five minutes later.
      */
     private static final Duration UNCLAIMED = Duration.ofMinutes(5);
 
@@ -73,7 +73,9 @@ public final class SlotCountCache {
         }
     }
 
-    /** @param patience how long a preview waits for a count */
+    /**
+     * @param patience how long a drain preview waits for the keys to be counted, before it goes on without the result
+     */
     public SlotCountCache(SlotWork work, Executor executor, InstantSource clock, Duration patience) {
         this.work = work;
         this.executor = executor;
@@ -82,8 +84,8 @@ public final class SlotCountCache {
     }
 
     /**
-     * Returns the situation's knowledge about slots, with the counts that the step asks for. If a count is still
-     * running or has failed, the result says that instead.
+     * Returns the sizes of the slots that the step asks for, together with the sizes that are already known. If the
+     * keys are still being counted, or counting has failed, the result says that instead.
      */
     SlotsSeen add(Step.CountSlots step, Observation seen) {
         Instant now = clock.instant();

@@ -14,8 +14,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds the pods in which certainly no server is running. It examines the pod of a request and the pods of the
- * workloads of its cluster.
+ * Finds the pods whose Redis server has certainly stopped, unlike a server that merely does not answer. It examines the
+ * pod in maintenance and the pods of the cluster's workloads.
  */
 record StoppedPodFinder(String namespace, MemberSearch members, ConnectionChoice chosen) {
 

@@ -19,16 +19,16 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Adds to a situation which ACL users and modules the clients of a server use. A client list can be megabytes long.
- * Therefore only a primary that may have to give up slots is queried, and only about the users and modules that another
- * node lacks.
+ * Finds out which ACL users and modules the clients of a primary use. After a slot migration, those clients would fail
+ * on a node that lacks them. A client list can be megabytes long, so only primaries that may have to give up slots are
+ * queried, and only if another node lacks one of their users or modules.
  */
 final class UsersAndModulesInUse {
     private UsersAndModulesInUse() {}
 
     /**
-     * @param unsettled false once the resource is Ready. Only the request's own node is then queried, because it has to
-     *     give up slots again if it was promoted
+     * @param unsettled false once the NodeMaintenance is Ready. Only the node in maintenance is then queried, because
+     *     it has to give up slots again if a failover has made it a primary
      */
     static Situation addTo(Situation s, Servers servers, Map<NodeId, Endpoint> endpoints, boolean unsettled) {
         if (s.slots().moving()) {
@@ -49,7 +49,7 @@ final class UsersAndModulesInUse {
 
     /**
      * Returns the primaries that may have to give up slots. The other primaries on the same worker are included,
-     * because their maintenances are rehearsed on this view.
+     * because the operator simulates their maintenances with the same data.
      */
     private static List<Member> sources(Situation s, boolean unsettled) {
         Stream<Member> others = unsettled && s.target().isPresent()

@@ -16,8 +16,8 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
- * Observes the shard of a pod during a call of the webhook. It queries the servers of that shard and reads their pods.
- * Any operator process can do this, with or without the Lease.
+ * Reads the servers and pods of one shard, while the webhook decides whether a pod of that shard may stop. It changes
+ * nothing, so any operator pod can do this without a lock.
  *
  * @param surveys supplies a new observer with an empty memory for each call, because the view of a single shard must
  *     not be remembered as an observation of the whole cluster

@@ -12,9 +12,9 @@ import java.util.Optional;
  * What one reconciliation has read about a worker.
  *
  * @param all the NodeMaintenances of the namespace
- * @param ahead the observation of each pod that waits for its turn, by pod name
- * @param waiting the last known roles of the waiting pods, from their cluster's pass. They are used for the pods that
- *     were not observed because their cluster is busy
+ * @param ahead the observation of each pod that has no NodeMaintenance of its own yet, by pod name
+ * @param waiting the last known roles of such pods. They are used for the pods that were not observed, because another
+ *     pod of their cluster is still going into maintenance
  */
 public record WorkerObservation(
         WorkerSituation situation,

@@ -40,9 +40,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Observes the maintenance of a worker. It reads the NodeMaintenances that were created for the worker's pods, and
- * where those pods run. The servers are queried ({@link WorkerPodRehearser}) only when the maintenance of another pod may
- * begin, when no pod is about to fail over, or for a dry run of the return to service.
+ * Reads the progress of a worker's maintenance: the NodeMaintenances that were created for the worker's pods, and where
+ * those pods run. Querying the Redis servers ({@link WorkerPodRehearser}) is slower. It is skipped while all remaining
+ * pods wait for a pod that is just going into maintenance.
  */
 public final class WorkerObserver {
     private final Kubernetes kubernetes;
@@ -185,7 +185,8 @@ public final class WorkerObserver {
         boolean visits = snapshots.stream()
                 .flatMap(s -> s.record().of(m.uid()).stream())
                 .anyMatch(SnapshotRequestList.Entry::visits);
-        // A dry run of the return to service also has to halt a pod that is still going into maintenance.
+        // If the user has switched the worker's maintenance to a dry run of its end, nothing may change any more. A pod
+        // that is still going into maintenance therefore has to be halted.
         boolean toStop = m.stage().enters()
                 && !MaintenanceIntent.wants(owner)
                 && MaintenanceIntent.dryRun(owner)

@@ -114,7 +114,11 @@ public final class WorkerPodRehearser {
         return troubles;
     }
 
-    /** @param looks the observations that exist already */
+    /**
+     * Simulates the maintenances of the worker's pods without changing anything.
+     *
+     * @param looks the pods that were already observed, by name. The other pods are observed now and added
+     */
     Found rehearse(WorkerMaintenanceInputs e, List<PodFacts> pods, Observer.Round round, Map<String, Observation> looks)
             throws KubernetesException {
         PodClassifier.Found found = classifier.on(e.resource(), pods, round.answers());
@@ -144,8 +148,8 @@ public final class WorkerPodRehearser {
     }
 
     /**
-     * Returns whether the pod only answers for the server of another pod. The answer of a proxy looks like the answer
-     * of a cluster member, and only the search of the whole cluster finds the pod that really runs the server.
+     * Returns whether the pod only forwards to the Redis server of another pod, as a proxy does. A proxy answers like a
+     * cluster member, so this shows only after the whole cluster has been searched.
      */
     private static boolean isOfAnotherPod(Situation s) {
         return s.target().isEmpty()
@@ -209,8 +213,8 @@ public final class WorkerPodRehearser {
                 looks.putAll(done);
                 return Optional.empty();
             }
-            // A cluster that consists of several workloads is rehearsed only when all its pods on this worker have been
-            // observed.
+            // One cluster can consist of several workloads, such as a StatefulSet for primaries and one for replicas.
+            // Simulate its maintenance only once all its pods on this worker have been read.
             Set<String> missing = pods.stream()
                     .filter(e::isHere)
                     .map(PodFacts::name)
@@ -289,7 +293,7 @@ public final class WorkerPodRehearser {
         return pods;
     }
 
-    /** Rehearses the pods' return to service, for a dry run of the end of the worker's maintenance. */
+    /** Simulates how the worker's pods would return to service, for a dry run of the end of the maintenance. */
     Found returning(NodeMaintenance resource, List<NodeMaintenance> all, List<WorkerPod> begun, Instant now)
             throws KubernetesException {
         Map<String, Observation> looks = new LinkedHashMap<>();

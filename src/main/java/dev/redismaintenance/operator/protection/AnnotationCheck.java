@@ -120,9 +120,9 @@ public final class AnnotationCheck {
     }
 
     /**
-     * Returns whether the workload has the placement annotation without having opted in. This is checked only with
-     * automatic maintenance, where both lookups use caches. Without automatic maintenance, no annotation has an effect
-     * anyway.
+     * Returns whether the workload has the annotation {@code placement} but not {@code automatic}, without which the
+     * former has no effect. The result is false if automatic maintenance is off in the operator, because no annotation
+     * has an effect then.
      */
     private boolean hasOnlyPlacement(Key key, PodFacts pod) throws KubernetesException {
         return automatic

@@ -27,8 +27,8 @@ final class CheckSchedule {
     static final Duration NEW_PROBLEM_PERIOD = Duration.ofSeconds(30);
 
     /**
-     * A cluster with a problem and a recent repair step is checked this often. No Kubernetes event tells the operator
-     * that the repair's last full synchronization has finished.
+     * How often a cluster with a problem is checked after the operator has begun to spread its replicas. A moved
+     * replica needs a full synchronization, and no Kubernetes event tells when that has finished.
      */
     private static final Duration REPAIR_PERIOD = Duration.ofSeconds(10);
 
@@ -58,8 +58,8 @@ final class CheckSchedule {
     private boolean hadReport;
 
     /**
-     * The first check is due at once. A ProtectedCluster without workloads and without a status waits, because the
-     * operator pod that has created it may be about to write the first status.
+     * The first check is due at once, unless the ProtectedCluster has neither workloads nor a status. Another operator
+     * pod may just have created it, and gets time to write the status before the resource is judged obsolete.
      */
     CheckSchedule(String name, WorkloadGroup group, Instant now) {
         this.spread = Duration.ofSeconds(Math.floorMod(name.hashCode(), SPREAD_SECONDS));
@@ -100,9 +100,9 @@ final class CheckSchedule {
     }
 
     /**
-     * Returns whether this operator pod should check now. A check by the other operator pod counts here too. If the
-     * other pod has made the last check, this pod waits a little longer, so that the other pod also makes the next
-     * check.
+     * Returns whether this operator pod should check the cluster now. Two operator pods should not both do the work. If
+     * the other pod has made the last check, this pod waits a little longer, so that the other pod makes the next one
+     * too.
      */
     private boolean isDue(WorkloadGroup group, Instant now) {
         // A time far in the future is ignored. Otherwise a wrong clock in the other operator pod would suspend the
@@ -128,8 +128,8 @@ final class CheckSchedule {
     }
 
     /**
-     * Returns whether a condition has recently begun to need attention. A new workload without a status counts too,
-     * because its servers may be about to form their cluster.
+     * Returns whether a condition of the ProtectedCluster has recently begun to show a problem. The result is also true
+     * for a new workload without a status, because its servers may be about to form their cluster.
      */
     private boolean hasNewProblem(WorkloadGroup group, Instant now) {
         return group.status()

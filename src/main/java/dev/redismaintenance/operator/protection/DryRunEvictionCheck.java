@@ -8,7 +8,10 @@ import dev.redismaintenance.kubernetes.ProtectedClusterApi;
 import dev.redismaintenance.operator.drains.DrainSettings;
 import java.util.List;
 
-/** Uses dry-run evictions to find out whether the webhook or the closed budget really holds the pods of a cluster. */
+/**
+ * Tests with dry-run evictions whether a drain would really be held until the operator has failed over. The eviction
+ * should be refused by the webhook or, without one, by a PodDisruptionBudget that holds the pods in its place.
+ */
 record DryRunEvictionCheck(ProtectedClusterApi api, DrainSettings settings) {
     ConditionResult of(String namespace, List<OptedInWorkload> workloads) throws KubernetesException {
         boolean webhook = settings.webhookIn(namespace).isPresent();
@@ -42,8 +45,9 @@ record DryRunEvictionCheck(ProtectedClusterApi api, DrainSettings settings) {
     }
 
     /**
-     * Explains why the pod is not held as expected. Where the webhook is enabled, a closed budget does not count as
-     * protection. A cordon alone starts no maintenance there, so the budget would block the drain for ever.
+     * Explains why the dry-run eviction of the pod was not refused as expected. If the webhook is enabled, a refusal by
+     * a PodDisruptionBudget is no protection. Only a call of the webhook starts the failover then, so the budget alone
+     * would block a drain for ever.
      */
     private ConditionResult notHeld(String namespace, PodFacts pod, DryRunEvictionResult probe)
             throws KubernetesException {

@@ -20,8 +20,9 @@ import java.util.stream.Collectors;
  */
 final class FailoverDetector {
     /**
-     * The ProtectedCluster should show a failover within 30 seconds. This interval leaves the rest of that time for the
-     * check, and for waiting whether the other operator pod checks first.
+     * The time between two polls of {@code CLUSTER NODES}. The ProtectedCluster should show a failover within 30
+     * seconds. The rest of that time is for the full check of the cluster, which this pod may delay to let the other
+     * operator pod go first.
      */
     private static final Duration INTERVAL = Duration.ofSeconds(10);
 
@@ -75,8 +76,8 @@ final class FailoverDetector {
     }
 
     /**
-     * Returns the roles that the server lists. The set is empty if the server does not answer, which also counts as a
-     * change.
+     * Returns the roles that the server lists. The set is empty if the server does not answer, so that an outage
+     * triggers a new check of the cluster just as a failover does.
      */
     private Set<List<Object>> ask(Endpoint server) {
         try {

@@ -26,9 +26,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reports a protected primary, or the last copy of a shard, that has stopped without being released. That happens when
- * somebody deletes the pod, the webhook is not called, the server crashes, or the worker fails. The remaining servers
- * tell which role the stopped pod had ({@link UnpreparedStop}).
+ * Warns when a primary, or the last copy of a shard, has stopped before the operator could hand its work over. Writes
+ * may have been lost then. That happens when somebody deletes the pod, the webhook is not called, the server crashes,
+ * or the worker fails. The remaining servers tell which role the stopped pod had ({@link UnpreparedStop}).
  */
 public final class MissedHandoverReporter {
     private static final Logger LOG = LoggerFactory.getLogger(MissedHandoverReporter.class);

@@ -37,9 +37,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks one cluster and writes its ProtectedCluster. The check changes nothing else, so it needs no Lease and runs
- * outside the cluster's pass. All operator pods may run the check concurrently, because each write names the
- * resourceVersion that it replaces.
+ * Checks whether one Redis cluster is protected, can be drained and would survive the loss of a worker, and writes the
+ * result to its ProtectedCluster. The check changes nothing else, so it needs no lock. Several operator pods can run it
+ * at once, because a write with an outdated resourceVersion fails.
  */
 public record ProtectedClusterCheck(
         Kubernetes kubernetes, ProtectedClusterApi api, DrainPreview preview, DrainSettings settings, Clock clock) {
@@ -54,9 +54,9 @@ public record ProtectedClusterCheck(
          */
         POSTPONED,
         /**
-         * The check has newly found that nothing holds the pods, and has not reported this yet. A second check has to
-         * confirm the finding, because the operator pod that answered the webhook call may not have seen the annotation
-         * yet.
+         * The check has found for the first time that evictions of the pods are not refused, and has not reported this
+         * yet. A second check has to confirm it, because the operator pod that answered the webhook call may not have
+         * seen the new annotation yet.
          */
         IN_DOUBT
     }
@@ -68,8 +68,8 @@ public record ProtectedClusterCheck(
     Result run(String namespace, WorkloadGroup scheduled, boolean confirming, boolean mayWait, FailoverDetector roles)
             throws KubernetesException {
         if (scheduled.workloads().isEmpty()) {
-            // The ProtectedCluster stores the record of an unfinished swap of replicas, so it must stay until the
-            // cluster's pass has ended that swap.
+            // Do not delete the ProtectedCluster while two replicas are exchanging their shards. It stores the progress
+            // that the operator needs to finish that exchange.
             if (scheduled.repair().change().isPresent()) {
                 return Result.POSTPONED;
             }
@@ -95,7 +95,7 @@ public record ProtectedClusterCheck(
             return Result.IN_DOUBT;
         }
         ProtectionStatus.Findings found = withForecasts(namespace, group, view, hold, answers);
-        // the other operator pod may have written meanwhile
+        // Read the ProtectedClusters again, because another operator pod may have written them during this check.
         List<WorkloadGroup> all = groups(namespace);
         WorkloadGroup latest = scheduled.as(view, all);
         if (!names(latest).equals(names(group)) || !latest.repair().equals(group.repair())) {
@@ -171,7 +171,8 @@ public record ProtectedClusterCheck(
                 boolean matters = PlacementRepairSearch.isNeeded(view)
                         || view.all().stream().anyMatch(Member::emptyPrimary)
                         || forecasts.stream().anyMatch(one -> one.reason() == Reason.MovingSlots);
-                // a spare node may have another owner than the pods with slots
+                // To find the Redis operator that manages the cluster, prefer a pod with slots. A node without slots
+                // may belong to another owner.
                 Optional<PodFacts> owned = Stream.concat(
                                 view.voters().flatMap(voter -> voter.pod().stream()), group.pods().stream())
                         .findFirst();

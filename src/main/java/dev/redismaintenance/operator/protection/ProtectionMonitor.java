@@ -33,8 +33,9 @@ public final class ProtectionMonitor {
     private static final Logger LOG = LoggerFactory.getLogger(ProtectionMonitor.class);
 
     /**
-     * For this time after its start, the operator does not report that nothing holds the pods. After an installation,
-     * the webhook is unreachable until an operator pod is ready and is an endpoint of the webhook's Service.
+     * For this time after its start, the operator does not report clusters as unprotected. That would be a false alarm
+     * after an installation, when the webhook is unreachable until an operator pod is ready and is an endpoint of the
+     * webhook's Service.
      */
     static final Duration WEBHOOK_START = Duration.ofSeconds(30);
 
@@ -53,7 +54,10 @@ public final class ProtectionMonitor {
     private final BiConsumer<String, List<PodFacts>> repairs;
     private final Map<Key, FailoverDetector> roles = new HashMap<>();
 
-    /** For each ProtectedCluster, the resourceVersion for which a repair pass was last requested. */
+    /**
+     * For each ProtectedCluster, its resourceVersion at the time when this class last asked the reconciler to spread
+     * the cluster's primaries and replicas.
+     */
     private final Map<Key, String> repairRequestedFor = new HashMap<>();
 
     private final Map<Key, CheckSchedule> schedules = new HashMap<>();
@@ -65,7 +69,8 @@ public final class ProtectionMonitor {
 
     /**
      * @param executor runs the checks in parallel, so that a server that does not answer delays no other cluster
-     * @param repairs receives a namespace and pods, and requests a pass that examines the placement of those pods
+     * @param repairs receives a namespace and pods, and asks the reconciler to spread their primaries and replicas over
+     *     the workers if necessary
      */
     public ProtectionMonitor(
             ProtectedClusterCheck check,
@@ -124,8 +129,8 @@ public final class ProtectionMonitor {
     }
 
     /**
-     * Runs one check. The group is looked up again, because an earlier check in the queue may have merged the group
-     * with another group.
+     * Checks one cluster. Its workloads are looked up again, because an earlier check in the queue may have found that
+     * further workloads belong to the same cluster.
      */
     private void run(Key key, CheckSchedule schedule, FailoverDetector monitor) {
         try {

@@ -135,7 +135,11 @@ public enum ProtectionReason {
         return Optional.of(fix).filter(text -> !text.isEmpty());
     }
 
-    /** @param details sentences about this case, which stand between the cause and the fix */
+    /**
+     * Builds the condition's message: the general cause, then the details, and then the advice on how to fix it.
+     *
+     * @param details sentences about this particular cluster
+     */
     String message(String... details) {
         return Stream.of(Stream.of(sentence), Stream.of(details), fix().stream())
                 .flatMap(part -> part)

@@ -42,8 +42,8 @@ record ProtectionStatus(Optional<ProtectedClusterStatus> before, Instant now) {
     static final int MOST_WORKERS = 10;
 
     /**
-     * A problem that may be temporary makes a condition False only after it has lasted this long. Servers agree within
-     * seconds after a change, so a longer wait blocks a drain just as a refusal does.
+     * A problem that may be temporary makes a condition False only after it has lasted this long. For example, servers
+     * disagree about roles for some seconds after a failover. If that lasts longer, it really blocks drains.
      */
     static final Duration PASSING_WAIT = Duration.ofSeconds(25);
 
@@ -56,7 +56,7 @@ record ProtectionStatus(Optional<ProtectedClusterStatus> before, Instant now) {
     /**
      * What one check has observed.
      *
-     * @param hold whether the webhook or the closed budget holds the pods
+     * @param hold whether the webhook or a PodDisruptionBudget refuses evictions until the operator has failed over
      * @param unchecked the reason if no drains were forecast
      * @param manager the Redis operator that manages the cluster. It is looked up only if it affects the result
      * @param swapping whether the placement repair has moved a replica to another shard and has not finished that
@@ -181,9 +181,9 @@ record ProtectionStatus(Optional<ProtectedClusterStatus> before, Instant now) {
     }
 
     /**
-     * Adds a warning to the forecast if the cluster's Redis operator may move the migrated slots back. Whether the
-     * worker is drainable then stays unknown, because the drain succeeds if the pod is evicted before that operator
-     * notices (measured).
+     * Adds a warning if the drain would migrate slots away, and the cluster's own Redis operator may move them back.
+     * The forecast then calls the drain neither possible nor impossible, because it is a race: the drain succeeds if
+     * the pod is evicted before that operator notices (measured).
      */
     private static DrainForecast withManagingOperator(DrainForecast forecast, ManagingOperator manager) {
         boolean undone = forecast.reason() == Reason.MovingSlots && manager.refillsPrimaries();
@@ -227,9 +227,10 @@ record ProtectionStatus(Optional<ProtectedClusterStatus> before, Instant now) {
     }
 
     /**
-     * Returns whether the condition is already False, or whether the previous check found the same reason at least
-     * {@link #PASSING_WAIT} ago. The same reason counts as a new problem if a server has started since that check. In a
-     * loop of drains, each check met different servers whose new addresses had not spread yet (measured with 30 pods).
+     * Returns whether a problem has lasted long enough to be reported: the condition is already False, or the previous
+     * check found the same reason at least {@link #PASSING_WAIT} ago. The time starts again if a server has restarted
+     * since. During a series of drains, each check can meet the same brief problem on another server (measured with 30
+     * pods).
      */
     private boolean lasts(String type, String reason, Findings found) {
         Optional<ClusterCondition> last = find(before, type);
@@ -389,8 +390,8 @@ record ProtectionStatus(Optional<ProtectedClusterStatus> before, Instant now) {
     }
 
     /**
-     * Returns a warning event for each condition that newly needs attention, and for a repair that newly needs a
-     * person.
+     * Returns a warning event for each condition that shows a new problem. There is also one if the operator has newly
+     * found that it cannot spread the primaries and replicas without a person's help.
      */
     List<Kubernetes.Event> warnings(ProtectedClusterStatus after) {
         List<Kubernetes.Event> warnings = new ArrayList<>();

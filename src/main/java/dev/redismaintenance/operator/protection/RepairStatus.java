@@ -40,9 +40,9 @@ final class RepairStatus {
     }
 
     /**
-     * Returns the repair's decision for display. The time for which the cluster has been stable is taken as zero,
-     * because only the cluster's pass knows that time. Outdated attempts are left out here, because only the pass
-     * removes them from the stored record.
+     * Returns what the operator would do next to spread the primaries and replicas, for display in the status. Only the
+     * reconciler knows how long the cluster has been stable, so that time is taken as zero. Expired attempts, which the
+     * reconciler has not removed from the stored record yet, are ignored.
      */
     private static RepairDecision decision(RepairSituation s) {
 

@@ -60,8 +60,8 @@ final class ResilienceCheck {
         Optional<ConditionResult> misplaced = domains.stream()
                 .flatMap(domain -> placement(view, domain, manager, repairs).stream())
                 .findFirst();
-        // A missing copy is reported before a bad placement, because the placement cannot be judged reliably then. The
-        // worker of a node that is down may be unknown, and the roles in a new cluster are not final.
+        // Report a missing primary or replica before a bad spread over the workers, because the spread cannot be judged
+        // reliably then. The worker of a node that is down may be unknown, and a new cluster's roles may change.
         boolean lacks = primaryDown || hasRisk(working, domains);
         List<String> missing = view.all().stream()
                 .filter(m -> idle.contains(m.id()) && (m.voter() || m.role() == Role.REPLICA))

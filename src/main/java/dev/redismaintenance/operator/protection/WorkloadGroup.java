@@ -111,8 +111,8 @@ record WorkloadGroup(
         Set<String> linked = workloadsOf(view);
         boolean complete = !view.blind()
                 && view.all().stream().allMatch(member -> member.pod().isPresent());
-        // A StatefulSet that was recreated without the annotation stays in the group, because only the ProtectedCluster
-        // remembers its opt-in.
+        // Keep a StatefulSet that was recreated without the annotation "automatic". It stays protected only because the
+        // ProtectedCluster lists it.
         Predicate<OptedInWorkload> stays = workload -> linked.contains(workload.name())
                 || !complete
                 || workload.inherited()

@@ -19,7 +19,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Adds the conditions {@code StaleClients} and {@code ClientsAffected}. */
+/**
+ * Adds two conditions about the applications that use Redis: {@code StaleClients} names clients with an outdated slot
+ * map, and {@code ClientsAffected} says what the maintenance means for the connected clients.
+ */
 final class ClientConditions {
     private ClientConditions() {}
 
@@ -52,8 +55,9 @@ final class ClientConditions {
     }
 
     /**
-     * Returns whether the server has restarted since the condition named stale clients. A stale client keeps trying the
-     * server's old address, so a restarted server without such clients does not show that they have recovered.
+     * Returns whether the server has restarted since the condition reported clients with an outdated slot map. Such
+     * clients keep trying the server's old address. Their absence from the restarted server therefore does not prove
+     * that they have recovered.
      */
     private static boolean restartedSince(Situation s, Condition named) {
         return TimeText.isTime(named.getLastTransitionTime())

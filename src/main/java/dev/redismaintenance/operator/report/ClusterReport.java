@@ -29,7 +29,8 @@ public record ClusterReport(NodeMaintenance resource, String now) {
     /**
      * Returns the status for the observed cluster.
      *
-     * @param released the pods whose maintenance was Ready before the servers were asked
+     * @param released the pods that are allowed to stop, because their NodeMaintenance was Ready before the servers
+     *     were queried
      */
     public NodeMaintenanceStatus of(ClusterOverview.Seen seen, Set<String> released) {
         if (seen.problem().isPresent()) {
@@ -78,8 +79,8 @@ public record ClusterReport(NodeMaintenance resource, String now) {
                 member.primary().map(NodeId::value).orElse(null),
                 member.slots().isEmpty() ? null : member.slots().toString().replace(' ', ','),
                 member.reachable() && !member.failing(),
-                // The pod keeps its maintenance label until the roles are restored. If the label is gone while the
-                // report still shows it, kubectl rladmin knows that the report is outdated.
+                // Whether the pod has the maintenance label, which stays until the roles are restored. kubectl rladmin
+                // compares this field with the pod's real label to detect an outdated report.
                 pod.flatMap(PodFacts::mark).isPresent(),
                 pod.map(PodFacts::name).filter(released::contains).isPresent());
     }

@@ -17,9 +17,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Adds the condition {@code KeysLost}, with one sentence for each pod that has lost keys. The first sentence about a
- * pod stays until the next maintenance starts. It is never computed again, because a restarted operator process has not
- * seen the loss, and a second operator process may have seen other numbers of keys.
+ * Adds the condition {@code KeysLost}, with one sentence for each pod that has lost keys. A sentence is written once,
+ * and stays until the next maintenance starts. Computing it again could erase or change it, because a restarted or
+ * second operator pod has not seen the same numbers of keys.
  */
 public final class LostKeysReport {
     private static final int MOST_PODS = 10;

@@ -23,14 +23,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds the risks that a maintenance adds to a cluster: what a further failure or a lack of memory would cost now,
- * compared with the time of the snapshot. This is a pure function.
+ * Finds the risks that a maintenance adds to a cluster, compared with the state before it began. For example, a primary
+ * may now have no replica, so that its failure would lose data. This is a pure function.
  */
 final class MaintenanceRisks {
     private static final int MOST_NAMES = 5;
     /**
-     * The safety factor for the size of the data that has to move back. The data grows during the maintenance. The
-     * return of the slots also measures the data key by key, which gives more than {@code used_memory_dataset}.
+     * The safety factor for predicting whether migrated slots will fit back into their node. The data grows during the
+     * maintenance. The later check also measures it key by key, which gives more than {@code used_memory_dataset}.
      */
     private static final double GROWTH = 1.1;
 
@@ -87,7 +87,8 @@ final class MaintenanceRisks {
         long voters = s.view().voters().count();
         Map<String, Long> were = countEach(votersBefore().flatMap(p -> p.kubernetesNode().stream()));
         long survived = survives(votersBefore().count());
-        // A worker with a single primary is not named. If that one failure is too many, fewerVoters covers the risk.
+        // Warn of each worker whose failure would now leave too few primaries to elect a replica. Skip workers with a
+        // single primary, because fewerVoters already warns if the cluster survives fewer failures of primaries.
         return countEach(s.view().voters().flatMap(m -> m.machine().stream())).entrySet().stream()
                 .filter(on -> on.getValue() > 1
                         && on.getValue() > survives(voters)
@@ -140,8 +141,8 @@ final class MaintenanceRisks {
             sentences.add("A primary that has these slots beside its own (" + names(limited)
                     + ") reaches its maxmemory sooner, and then evicts keys or refuses writes");
         }
-        // A node that imports a slot ignores what other nodes say about the slot's owner
-        // (clusterUpdateSlotsConfigWith).
+        // A failover during a key-by-key migration does not heal by itself, because a node that imports a slot ignores
+        // what other nodes say about the slot's owner (clusterUpdateSlotsConfigWith).
         if (ends.stream()
                 .flatMap(m -> Room.way(m, s.rights().keyLoss()).stream())
                 .anyMatch(MoveWay.KEY_BY_KEY::equals)) {
@@ -162,7 +163,10 @@ final class MaintenanceRisks {
         return sentences.stream().map(sentence -> new ConditionSentence(Finding.SlotsOnOthers, sentence));
     }
 
-    /** Valkey replicates {@code CLUSTER SETSLOT}. Redis does not (measured, 7.0 and 8.0). */
+    /**
+     * Returns whether a failover of this node would forget that a slot is being migrated. Valkey replicates
+     * {@code CLUSTER SETSLOT}, but Redis does not (measured, 7.0 and 8.0).
+     */
     private boolean forgetsOpenSlots(Member end) {
         return end.report().filter(r -> r.flavour().equals("redis")).isPresent()
                 && Room.way(end, s.rights().keyLoss()).equals(Optional.of(MoveWay.KEY_BY_KEY))
@@ -174,8 +178,8 @@ final class MaintenanceRisks {
     }
 
     /**
-     * Returns whether the source or target of a migration has or had a replica. Replicas in the snapshot count too,
-     * because a node may lose its replicas while it has no slots.
+     * Returns whether the source or target of a slot migration has a replica, or had one before the maintenance. A node
+     * may lose its replicas while it has no slots, and get them back with the slots.
      */
     private boolean canFailOver(Member end) {
         return replicasBefore(end.id()) + s.view().replicasOf(end.id()).size() > 0;
@@ -215,9 +219,9 @@ final class MaintenanceRisks {
     }
 
     /**
-     * Returns a remark for each shard that has fewer replicas because of this maintenance. These are the shards on the
-     * pod's worker, and the shards that have lent a replica as a spare. In the maintenance of a whole worker, a pod
-     * omits the shards of the worker's other pods, because the worker's status quotes all its pods.
+     * Returns a warning for each shard that has fewer replicas because of this maintenance. Such a shard has a node on
+     * the pod's worker, or has lent a replica to another shard. If the whole worker is in maintenance, each pod reports
+     * only its own shard and those lenders, because the worker's status combines the warnings of all its pods.
      */
     private Stream<ConditionSentence> fewerReplicas() {
         Stream<NodeId> lenders = s.loans().stream().flatMap(loan -> loan.former().stream());
@@ -243,8 +247,8 @@ final class MaintenanceRisks {
                 : Plural.of(has, "replica") + " instead of " + had;
         boolean byMachine = has < s.view().replicasOf(primary.id()).size();
         String subject = (byMachine ? "While the worker is down, " : "Primary ") + primary.name();
-        // A shard that had no replica is at risk too once a spare serves it. The spare's data later replaces the copy
-        // on the node's own volume, even if the spare has restarted empty.
+        // Also warn if the shard never had a replica, but a borrowed node is now its primary. If that node restarts
+        // empty, the original primary later copies the empty data and loses the keys on its own volume.
         boolean dependsOnSpare =
                 has == 0 && hasTemporaryReplica() && s.ownersOfShard().contains(primary);
         return has < had || dependsOnSpare

@@ -21,13 +21,14 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Adds the conditions {@code ReducedRedundancy} and {@code NodesDiffer}. The status is written before each step, so it
- * names a risk before the step causes that risk.
+ * Adds the conditions {@code ReducedRedundancy} and {@code NodesDiffer} to a NodeMaintenance. They warn that the
+ * cluster survives fewer failures, or that the node which takes over is set up differently. The status is written
+ * before each step, so the user sees a risk before the step causes it.
  */
 final class RiskConditions {
     /**
-     * The steps that can determine how a node gets into maintenance. Before each of them, the rest of the maintenance
-     * is simulated to predict the risks. The other steps do not change the risks.
+     * The steps that settle how a node is taken out of service, for example by failover or by slot migration. Before
+     * each of them, the operator simulates the rest of the maintenance to predict its risks.
      */
     private static final Set<Step.Kind> DECIDING =
             Set.of(Step.Kind.TakeSnapshot, Step.Kind.RecordLoan, Step.Kind.RecordTransfers, Step.Kind.Handover);
@@ -45,7 +46,8 @@ final class RiskConditions {
         end.ifPresentOrElse(
                 last -> ConditionSentence.add(conditions, ReducedRedundancy, MaintenanceRisks.of(last, true)),
                 () -> keep(conditions, ReducedRedundancy, s));
-        // An unreachable node cannot be compared with other nodes, so the earlier condition stays.
+        // The server's setup cannot be compared with that of other nodes while it is unreachable, so keep NodesDiffer
+        // as it was.
         end.filter(last -> last.target().filter(Member::reachable).isPresent())
                 .ifPresentOrElse(
                         last -> ConditionSentence.add(
@@ -70,8 +72,9 @@ final class RiskConditions {
     }
 
     /**
-     * Adds the conditions while a pod returns to service, when the risks disappear one by one. Both conditions end with
-     * the restore. The condition {@code Restored} names anything that still differs from the snapshot then.
+     * Updates the risk conditions while a pod returns to service. Both are dropped when the restore is complete. If
+     * roles, slots or settings then still differ from those before the maintenance, the condition {@code Restored} says
+     * so.
      */
     static void leaving(ConditionList conditions, Situation s, Decision decision) {
         if (s.begun() && !(decision instanceof Decision.Done) && decision.reason() != Reason.CleaningUp) {

@@ -33,7 +33,7 @@ public final class AutomaticMaintenance {
      */
     public static final String POD_UID = "redis-maintenance.dev/pod-uid";
 
-    /** The annotation says that the program which removes the worker waits only for minutes. */
+    /** This annotation marks a drain by a program that waits only for minutes, such as cluster-autoscaler. */
     public static final String DEADLINE = "redis-maintenance.dev/deadline";
 
     private AutomaticMaintenance() {}

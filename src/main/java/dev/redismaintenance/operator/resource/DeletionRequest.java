@@ -10,9 +10,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A deletion, a resize or a scale-down of a pod, as the annotations of its NodeMaintenance record it. The operator does
- * not record the request on the pod. A change to the pod would make a request that names a resourceVersion fail with a
- * conflict ({@code Store.Update} and {@code Store.Delete} in the API server).
+ * Records that somebody wants to delete, resize or scale away a pod. The record is kept in annotations of the
+ * NodeMaintenance, not of the pod. Changing the pod would raise its resourceVersion, and a deletion or update that
+ * names the old version would fail with a conflict ({@code Store.Update} and {@code Store.Delete} in the API server).
  *
  * @param at when the webhook received the request
  * @param started when the server's container started, which distinguishes the server from a later restart in the same
@@ -33,7 +33,10 @@ public record DeletionRequest(String podUid, Instant at, Instant started) {
         return new DeletionRequest(pod.uid(), now, pod.reach().started().orElse(Instant.EPOCH));
     }
 
-    /** Reads the request from the annotations. An unreadable time counts as long ago, so that the maintenance ends. */
+    /**
+     * Reads the request from the annotations. An unreadable time is read as long ago, so that the request expires and
+     * the maintenance ends.
+     */
     static DeletionRequest read(NodeMaintenance m) {
         return new DeletionRequest(AutomaticMaintenance.podUid(m).orElse(""), time(m, AT), time(m, STARTED));
     }

@@ -23,7 +23,10 @@ import java.util.stream.Collectors;
  */
 public final class LegacyStatusReader {
 
-    /** The reasons of {@code Ready} while a failover may have been requested. */
+    /**
+     * If the condition {@code Ready} has one of these reasons, the earlier operator version may already have sent
+     * {@code CLUSTER FAILOVER}.
+     */
     private static final Set<Reason> FAILING_OVER =
             Set.of(Reason.HandingOver, Reason.RestoringShards, Reason.WaitingForHandover);
 
@@ -82,9 +85,9 @@ public final class LegacyStatusReader {
     }
 
     /**
-     * Returns whether an operator pod of an earlier version has continued the maintenance since the record was written,
-     * which can happen during an upgrade. A condition that is newer than the record and contradicts the record shows
-     * this. The current version never writes such a condition, because it stores the record before the status.
+     * Returns whether the progress annotation is outdated, because an old operator pod has continued the maintenance
+     * during an upgrade. Old versions write only the status. The sign is a condition that is newer than the annotation
+     * and contradicts it. The current version never causes that, because it writes the annotation first.
      */
     static boolean supersedes(NodeMaintenance m, ProgressAnnotation.Stored stored) {
         MaintenanceStage stage = stored.progress().stage();
@@ -104,8 +107,8 @@ public final class LegacyStatusReader {
     }
 
     /**
-     * Returns whether an earlier version, which forbade the promotion of nodes in maintenance, may have worked on this
-     * maintenance. The status of such a version lacks the condition {@code SameVersion}.
+     * Returns whether an earlier operator version may have set {@code cluster-replica-no-failover} on the server, so
+     * that the setting has to be restored. The status of such a version lacks the condition {@code SameVersion}.
      */
     public static boolean mayHaveForbiddenPromotion(NodeMaintenance m) {
         return ReportedStatus.notedBegun(m) && !ReportedStatus.is(m, ConditionType.SameVersion);

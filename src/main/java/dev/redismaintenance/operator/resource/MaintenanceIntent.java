@@ -10,7 +10,10 @@ import java.util.Optional;
 
 /** Reads the spec and the metadata of a NodeMaintenance to tell what the resource requests. */
 public final class MaintenanceIntent {
-    /** This annotation is set only on the in-memory copy of one reconciliation, and is never stored. */
+    /**
+     * Marks a NodeMaintenance whose restore is skipped because its namespace is being deleted. The annotation is set
+     * only on the in-memory copy of one reconciliation, and is never stored.
+     */
     private static final String NAMESPACE_ENDS = "redis-maintenance.dev/namespace-ends";
 
     private MaintenanceIntent() {}
@@ -20,7 +23,10 @@ public final class MaintenanceIntent {
         return !m.isMarkedForDeletion() && m.getSpec().getMode().enters();
     }
 
-    /** Returns whether only a plan is requested. A deletion is never a dry run. */
+    /**
+     * Returns whether the operator should only list its steps. A deleted resource always ends for real, even with
+     * dryRun.
+     */
     public static boolean dryRun(NodeMaintenance m) {
         return m.getSpec().isDryRun() && !m.isMarkedForDeletion();
     }
@@ -52,7 +58,7 @@ public final class MaintenanceIntent {
         m.getMetadata().setAnnotations(annotations);
     }
 
-    /** Returns whether skipShardsRestore was set by {@link #letGoWithNamespace} and not by a person. */
+    /** Returns whether the operator, not a person, has set skipShardsRestore because the namespace is being deleted. */
     public static boolean endsWithNamespace(NodeMaintenance m) {
         return annotation(m, NAMESPACE_ENDS).isPresent();
     }

@@ -48,7 +48,7 @@ public record MaintenanceRequest(
         Optional<MaintenanceRequest> owner,
         State state) {
 
-    /** The reasons of refusals that depend on the counted contents of slots. */
+    /** The reasons for refusing a slot migration that the operator finds only by examining the slots' contents. */
     private static final Set<Reason> REFUSALS_FROM_COUNTS =
             Set.of(Reason.InsufficientCapacity, Reason.KeyTooBig, Reason.LibrariesMissing);
 
@@ -244,8 +244,8 @@ public record MaintenanceRequest(
     }
 
     /**
-     * Returns this pod's request as it will be when the maintenance ends, to preview the return to service. The result
-     * is a dry run, so that no query is made only for this preview.
+     * Returns this pod's request with {@code mode: Off}, to preview its return to service. The copy is marked as a dry
+     * run, so that the operator skips the queries that only a real return needs.
      */
     public MaintenanceRequest endingWith(NodeMaintenanceSpec asked) {
         NodeMaintenanceSpec off = Serialization.clone(asked);
@@ -274,12 +274,12 @@ public record MaintenanceRequest(
         return state.generation().isPresent();
     }
 
-    /** Returns whether the current spec is fulfilled, which means that the pod or worker is released or restored. */
+    /** Returns whether the operator has done what the current spec asks: the pod or worker may stop, or is restored. */
     public boolean isReady() {
         return (stage() == MaintenanceStage.RELEASED || stage() == MaintenanceStage.ENDED) && !isDeleted();
     }
 
-    /** Returns whether the present spec is stalled for this reason. */
+    /** Returns whether the maintenance needs a person's help for this reason, and the spec has not changed since. */
     public boolean isStalledBy(Reason reason) {
         return isAnswered() && progress().stalledBy().equals(Optional.of(reason));
     }
@@ -383,14 +383,18 @@ public record MaintenanceRequest(
     }
 
     /**
-     * Returns whether other requests must respect this request. It must ask for maintenance and must not have been
-     * given up. A stored dry run counts only if the maintenance had begun before it became a dry run.
+     * Returns whether this request claims its pod or worker, so that other maintenances must take it into account. A
+     * request that is ending or was given up claims nothing. Nor does a NodeMaintenance with dryRun, unless it had
+     * really begun before the user set that field.
      */
     public boolean holds() {
         return wants() && (!spec.isDryRun() || hasBegun() || !isSaved()) && !givenUp();
     }
 
-    /** Returns whether the present spec was refused for good. Nothing is done until someone changes it. */
+    /**
+     * Returns whether the operator has refused the maintenance and, because of giveUpWhenRefused, will not try again
+     * until somebody changes the spec.
+     */
     public boolean givenUp() {
         return spec.isGiveUpWhenRefused() && stage() == MaintenanceStage.GIVEN_UP;
     }
@@ -404,7 +408,11 @@ public record MaintenanceRequest(
         return snapshot().isPresent();
     }
 
-    /** Returns whether the present spec has the result of a dry run, or a refusal that depends on the counted contents of slots. */
+    /**
+     * Returns whether the status shows a result that may depend on the size of the slots' data: a dry run, or a refusal
+     * such as "insufficient capacity". The operator measures the data again periodically, and keeps that status
+     * meanwhile.
+     */
     public boolean restsOnCount() {
         return stage() == MaintenanceStage.PLANNED
                 || (stage().stalled()
@@ -422,14 +430,14 @@ public record MaintenanceRequest(
         return progress().is(fact);
     }
 
-    /** Returns the name of the snapshot to restore from, as it was last noted. */
+    /** Returns the name of the record of roles, slots and settings from which this maintenance will restore the pod. */
     public Optional<String> snapshot() {
         return progress().get(Text.SNAPSHOT);
     }
 
     /**
-     * Returns whether the worker is released. A release for an earlier generation of the spec counts too, because
-     * somebody may have read that status and may be shutting the worker down.
+     * Returns whether the operator has reported that the worker may shut down. That stays true after an edit of the
+     * spec, as long as maintenance is requested, because somebody may already be shutting the worker down.
      */
     public boolean releases() {
         return wants() && progress().stage() == MaintenanceStage.RELEASED;
@@ -442,8 +450,8 @@ public record MaintenanceRequest(
 
     /** Returns the part of the request that the planners need. */
     public Request toPlan(Instant now) {
-        // The time of a promotion is stored, so that a restart of the operator does not restart the wait for the failed
-        // primary.
+        // If its primary fails, a replica in maintenance can be promoted. The operator then waits a while for the
+        // failed primary to return. The start of that wait is stored, so that it survives a restart of the operator.
         Optional<Instant> replicaUntil =
                 is(Fact.REPLICA) ? Optional.of(now) : progress().time(Text.PROMOTED);
         return new Request(
@@ -467,8 +475,8 @@ public record MaintenanceRequest(
     }
 
     /**
-     * Returns the server runs that any request for this pod has recorded. All requests count, because one request may
-     * be idle while another request joins the restarted server to the cluster.
+     * Returns the server processes (node ID and run ID) that any maintenance of this pod has seen. One maintenance's
+     * record is not enough, because another one may have joined the restarted server to the cluster meanwhile.
      */
     public Set<ObservedServerProcess> runsOfPod(List<MaintenanceRequest> all) {
         return all.stream()

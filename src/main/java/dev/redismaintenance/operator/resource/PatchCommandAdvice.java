@@ -7,9 +7,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Appends a kubectl command to a message that advises setting a field of the spec. Users of automatic maintenance have
- * written no spec, and do not know the NodeMaintenance that the operator has created for them. Only the message of a
- * decision changes.
+ * Appends a ready {@code kubectl patch} command to a message that advises setting a field of the spec. Users of
+ * automatic maintenance need it, because they do not know the NodeMaintenance that the operator has created for them.
  */
 public final class PatchCommandAdvice {
     private static final Pattern FIELD = Pattern.compile(

@@ -14,9 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores the findings about pods that cannot be observed a second time, namely lost keys and the outcome of a pod's
- * maintenance. The status conditions are built from these findings. They are stored as a JSON list in an annotation,
- * because earlier versions cannot read a status with a new field.
+ * Stores facts about pods that the operator cannot observe a second time: lost keys, and how a pod's maintenance ended.
+ * The status conditions are built from them. They are a JSON list in an annotation, because earlier operator versions
+ * cannot read a status with a new field.
  */
 public final class PodFindingsAnnotation {
     public static final String ANNOTATION = "redis-maintenance.dev/findings";
@@ -35,8 +35,8 @@ public final class PodFindingsAnnotation {
     private PodFindingsAnnotation() {}
 
     /**
-     * Returns the stored findings that have one of these reasons. If there is no such finding but the condition has one
-     * of the reasons, the condition's message is returned as the only finding.
+     * Returns the entries of the annotation that have one of these reasons. If there are none, it falls back on the
+     * message of the status condition, where earlier operator versions kept this information.
      */
     public static List<Entry> of(NodeMaintenance resource, ConditionType type, List<Finding> reasons) {
         List<Entry> entries = stored(resource).stream()
@@ -56,7 +56,7 @@ public final class PodFindingsAnnotation {
                     .filter(e -> e != null && e.pod() != null && e.reason() != null && e.text() != null)
                     .toList();
         } catch (RuntimeException e) {
-            // the parser's exceptions have no common class
+            // Catch every RuntimeException, because the JSON parser's exceptions have no narrower common class.
             LOG.debug(
                     "the annotation {} was changed by hand, so the conditions stand in for it: {}",
                     ANNOTATION,

@@ -31,36 +31,42 @@ public record ProgressRecord(
         /** The pod has left its worker. */
         LEFT,
         /**
-         * The pod has left its worker and is an ordinary node. It has not been taken out of service for its move back
-         * to that worker.
+         * The pod has moved off the worker that is in maintenance, and serves normally on another one. The operator has
+         * not yet taken it out of service to move it back.
          */
         SERVES,
         /** The node was a replica at the last observation. */
         REPLICA,
-        /** A failover may have been requested. */
+        /**
+         * The operator may already have sent {@code CLUSTER FAILOVER}, so a restarted operator must expect its effect.
+         */
         FAILOVER,
         /** A PodDisruptionBudget refuses the eviction of the pod. */
         BUDGET,
         /**
-         * The node is restored, or is deliberately left as it is. At most the pod's label and the snapshot remain to be
-         * removed.
+         * The node has its role, slots and settings back, or is deliberately left as it is. Only the cleanup may
+         * remain: removing the pod's label and the record of the old roles.
          */
         RESTORED,
-        /** The maintenance of one of the worker's pods has begun, or the worker was released. */
+        /**
+         * The maintenance of one of the worker's pods has begun, or the operator has allowed the worker to shut down.
+         */
         CLOSED,
         /** Somebody has uncordoned the worker. */
         UNCORDONED,
         /** The maintenance of the worker has begun to end. */
         LEAVING,
-        /** The maintenance of the worker has ended, and had something to undo. */
+        /**
+         * The maintenance of the worker has ended after it had really changed something, unlike one that never began.
+         */
         UNDONE
     }
 
     /** The facts that have a value. */
     public enum Text {
         /**
-         * The name of the snapshot to restore from. With this name, the operator notices if somebody deletes the
-         * snapshot.
+         * The name of the snapshot, which records the roles, slots and settings to restore. With this name, the
+         * operator notices if somebody deletes the snapshot.
          */
         SNAPSHOT,
         /** When the pod went into maintenance. */
@@ -72,8 +78,8 @@ public record ProgressRecord(
         /** The pods of the worker that have no NodeMaintenance yet, separated by commas. */
         PENDING,
         /**
-         * The worker on which the pod last ran. It is needed only for maintenances that an earlier version began. That
-         * version did not record the worker of a request that shared another request's snapshot.
+         * The worker on which the pod last ran. It is needed only for a second maintenance of the same pod that an
+         * earlier operator version began, because that version recorded its worker only in the status.
          */
         LAST_WORKER
     }

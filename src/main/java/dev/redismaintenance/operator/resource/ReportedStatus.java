@@ -52,7 +52,10 @@ public final class ReportedStatus {
                 && m.getMetadata().getGeneration().equals(m.getStatus().getObservedGeneration());
     }
 
-    /** Returns the snapshot to restore from. A snapshot that {@code takeSnapshot} requested does not count. */
+    /**
+     * Returns the status entry about the recorded roles and slots that the maintenance will restore. Returns empty if
+     * the user has only asked for such a record with {@code takeSnapshot}.
+     */
     public static Optional<SnapshotStatus> restoresFrom(NodeMaintenance m) {
         return Optional.ofNullable(m.getStatus())
                 .map(NodeMaintenanceStatus::getSnapshot)
@@ -65,9 +68,9 @@ public final class ReportedStatus {
     }
 
     /**
-     * Returns the worker that the status names for a pod that is not scheduled at present. This applies only to a
-     * maintenance that has no owner and shares the snapshot of another maintenance. Nothing but the status records
-     * which worker such a maintenance releases.
+     * Returns the worker on which a now unscheduled pod last ran, according to the status. This is needed only for a
+     * manual pod maintenance that uses the roles recorded by another maintenance. Earlier operator versions stored the
+     * worker of such a maintenance nowhere else.
      */
     public static Optional<String> lastWorker(NodeMaintenance m, Optional<PodFacts> pod) {
         boolean sharesSnapshot = restoresFrom(m)

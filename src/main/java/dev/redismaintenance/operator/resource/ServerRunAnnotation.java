@@ -8,8 +8,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Stores in an annotation which server process a maintenance has last seen in its pod. The value has the form
- * {@code NODE_ID/RUN_ID/STANDING}.
+ * Stores in an annotation which server process a maintenance has last seen in its pod, to tell a restart from a change
+ * by a person. The value is {@code NODE_ID/RUN_ID/STANDING}. The last part is PRIMARY, REPLICA, MOVED (to another
+ * shard) or REMOVED (from the cluster).
  */
 public final class ServerRunAnnotation {
     public static final String ANNOTATION = "redis-maintenance.dev/server-run";

@@ -15,16 +15,20 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Stores {@link ShardSubscribers} in an annotation of the NodeMaintenance, so that another operator process can close
- * their connections after a failover.
+ * Stores in an annotation which connections use {@code SSUBSCRIBE}. A failover ends their subscriptions, and most
+ * clients subscribe again only if their connection is closed. With the annotation, another operator pod can close them
+ * too.
  *
- * <p>Each line has the node ID, the run ID, the digest of the shard, and the connections. Each connection is written as
- * the difference between its client ID and the previous client ID. If the connection has more than one channel,
- * {@code x} and the number of channels follow.
+ * <p>Each line has the node ID, the run ID, the digest of the shard, and the connections. A connection is its client ID
+ * minus the previous client ID, followed by {@code x} and the number of channels if it has several. For example,
+ * {@code 100,5x3} means client 100 with one channel, and client 105 with three.
  */
 public final class ShardSubscribersAnnotation {
     public static final String ANNOTATION = "redis-maintenance.dev/shard-subscribers";
-    /** All annotations of an object share 256 KiB. */
+    /**
+     * The length limit of this annotation. It is half of the 256 KiB that Kubernetes allows for all annotations of an
+     * object.
+     */
     public static final int LONGEST = 128 * 1024;
 
     private static final Pattern LINE = Pattern.compile("([0-9a-f]{40}) (\\S+) ([0-9a-f]+) ([0-9x,]+)");
@@ -36,7 +40,7 @@ public final class ShardSubscribersAnnotation {
         return MaintenanceIntent.annotation(resource, ANNOTATION).orElse("");
     }
 
-    /** Skips a line that someone has garbled. */
+    /** Parses the annotation, and skips any line that is malformed, for example after an edit by hand. */
     public static List<ShardSubscribers> parse(String text) {
         return text.lines()
                 .map(LINE::matcher)

@@ -16,9 +16,9 @@ public final class InformerHealth {
     private InformerHealth() {}
 
     /**
-     * Returns the informers that should be watching but are not. An optional informer does not count if the operator
-     * lacks the permission for it. No informer of a namespace counts if the operator may not read the pods there: a
-     * deleted namespace takes its Role with it, and must not keep the operator from serving the other namespaces.
+     * Returns the informers that should be watching but are not. Two kinds are ignored: an optional informer that lacks
+     * its permission, and all informers of a namespace whose pods the operator may not read. Deleting a namespace also
+     * deletes the operator's Role there, and that must not stop the work in other namespaces.
      */
     static List<InformerState> lacking(List<InformerState> states) {
         Set<String> lost = states.stream()

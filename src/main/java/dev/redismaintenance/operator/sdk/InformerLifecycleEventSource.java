@@ -52,8 +52,8 @@ public final class InformerLifecycleEventSource extends AbstractEventSource<Void
     }
 
     /**
-     * Connects this event source to the controller, so that it can report the health of the SDK's own informers, and
-     * stop the passes at shutdown. Returns this event source.
+     * Connects this event source to the controller of the Java Operator SDK, so that it can report the health of the
+     * SDK's own informers, and stop the reconciliations at shutdown. Returns this event source.
      */
     InformerLifecycleEventSource of(EventSourceContext<NodeMaintenance> context, Runnable stopPasses) {
         onStop = stopPasses;
@@ -61,7 +61,7 @@ public final class InformerLifecycleEventSource extends AbstractEventSource<Void
         return this;
     }
 
-    /** Checks all readiness gates again, in case a change was lost. */
+    /** Updates the readiness gate of every pod that has one, in case the operator has missed an event. */
     void checkAllGates() {
         informers.gatedPods().forEach((namespace, pods) -> pods.forEach(pod -> checkGate(namespace, pod)));
     }
@@ -159,10 +159,11 @@ public final class InformerLifecycleEventSource extends AbstractEventSource<Void
     }
 
     /**
-     * Tells the informers which clusters a changed NodeMaintenance concerns, and checks the readiness gate of its pod.
+     * Reports a changed NodeMaintenance to the informers, together with the Redis clusters that it affects. It
+     * also updates the readiness gate of the maintenance's pod.
      *
-     * @param progress whether the stage or the spec has changed. Such a change of a worker's maintenance concerns all
-     *     clusters of the namespace, and any other change of it concerns none
+     * @param progress whether the maintenance's stage or spec has changed. For a worker's maintenance, true affects all
+     *     clusters of the namespace, and false affects none
      */
     private void changed(NodeMaintenance resource, boolean progress) {
         String namespace = resource.getMetadata().getNamespace();

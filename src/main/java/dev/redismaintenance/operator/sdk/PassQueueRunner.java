@@ -26,8 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the reconciliation passes from a work queue, and removes the finalizer of each deleted NodeMaintenance that has
- * ended.
+ * Runs reconciliations from a work queue. One run, called a pass, reads a Redis cluster and takes the next steps of its
+ * maintenances. This class also removes the finalizer of each deleted NodeMaintenance that has ended.
  */
 public final class PassQueueRunner {
     private static final Logger LOG = LoggerFactory.getLogger(PassQueueRunner.class);
@@ -55,7 +55,9 @@ public final class PassQueueRunner {
         queue.add(loop.itemOf(resource));
     }
 
-    /** Asks for a pass that looks at the placement of these pods. */
+    /**
+     * Queues a reconciliation that checks whether these pods' primaries and replicas need spreading over the workers.
+     */
     public void addRepair(String namespace, List<PodFacts> pods) {
         queue.add(loop.itemOf(namespace, pods));
     }
@@ -69,7 +71,7 @@ public final class PassQueueRunner {
         queue.stop();
     }
 
-    /** Runs one pass, and returns the time until the next one. */
+    /** Reconciles one item of the work queue, and returns the time until it is due again. */
     public Optional<Duration> run(WorkItem item) throws KubernetesException {
         Outcome outcome = Outcome.Failed;
         try {

@@ -55,8 +55,8 @@ public final class PendingFailovers {
     }
 
     /**
-     * Records a failover to or from this node that an earlier operator process may have requested, as its stored
-     * progress shows.
+     * Takes over a failover to or from this node that the operator may have requested before it restarted, according to
+     * the progress annotation of the NodeMaintenance.
      */
     public synchronized void inherit(
             String maintenance, NodeId node, boolean takesBack, ClusterView view, Instant now) {
