@@ -162,7 +162,7 @@ class ArchitectureTest {
     void the_deciders_of_the_loop_make_no_call_and_change_no_memory() {
         noClasses().that(simpleName("ClusterPlanner").or(simpleName("PodDecider")).or(simpleName("PodReleaseDecider")).or(simpleName("StepImpact"))
                         .or(simpleName("ProgressRecordCalculator")).or(simpleName("GiveUpPolicy")).or(simpleName("Supported"))
-                        .or(simpleName("RequestOrder")))
+                        .or(simpleName("MaintenanceOrder")))
                 .should().dependOnClassesThat(resideInAnyPackage(room("operator.memory"), room("operator.underway"), room("server"))
                         .or(simpleName("Kubernetes")).or(simpleName("Observer")).or(simpleName("MaintenanceInPass")))
                 .check(CLASSES);
@@ -172,7 +172,7 @@ class ArchitectureTest {
     @Test
     void only_reports_the_rest_api_and_the_adapter_for_earlier_versions_read_a_status() {
         Set<String> reports = Set.of("ReportedStatus", "ConditionList", "StatusQuote", "PodFindingsAnnotation", "PodHoldMessage", "MaintenanceLog",
-                "LoopListener",
+                "ReconciliationListener",
                 "PodStatusReporter", "WorkerStatusReporter", "ErrorReporter", "StatusWriteThrottle", "ClusterReportLoop", "DryRunWrites");
         List<String> readers = CLASSES.that(not(resideInAnyPackage(room("api"), room("rest"), room("operator.report")))).stream()
                 .filter(type -> type.getCodeUnitAccessesFromSelf().stream().anyMatch(ArchitectureTest::readsStatus))
@@ -182,7 +182,7 @@ class ArchitectureTest {
 
     @Test
     void hold_release_and_failing_closed_do_not_depend_on_who_has_asked_for_a_maintenance() {
-        Set<String> deciders = Set.of("ReleasePlanner", "DeletionCost", "ReadyConditionGuard", "PodReleaseDecider", "ReleaseCheck", "PodReleaseObserver",
+        Set<String> deciders = Set.of("ReleasePlanner", "DeletionCost", "ReadyConditionGuard", "PodReleaseDecider", "DrainablePodVerifier", "PodReleaseObserver",
                 "StoppedPodFinder", "PodsWithoutMaintenance", "DrainableLabeler", "EvictionAndUpdatePolicy", "FailClosedMode", "FailClosedWorkloadFinder");
         List<JavaClass> found = CLASSES.stream().filter(type -> deciders.contains(type.getSimpleName())).toList();
         assertEquals(deciders.size(), found.size());

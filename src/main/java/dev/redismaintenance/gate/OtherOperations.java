@@ -24,7 +24,7 @@ public record OtherOperations(
         SlotRanges guests,
         List<Rollout> rollouts,
         List<Takeover> takeovers,
-        List<AwayReplica> away,
+        List<UnavailableReplica> away,
         Set<String> emptyPods) {
     public static final OtherOperations NONE =
             new OtherOperations(List.of(), Set.of(), SlotRanges.NONE, List.of(), List.of());
@@ -44,14 +44,14 @@ public record OtherOperations(
     }
 
     /**
-     * Returns a copy with other maintenances, with the spares that they have borrowed and the slots that they have
-     * moved.
+     * Returns a copy in which the other maintenances are replaced, together with the servers that they have borrowed as
+     * replicas and the slots that they have moved.
      */
     public OtherOperations with(List<Peer> others, Set<NodeId> spares, SlotRanges movedSlots) {
         return new OtherOperations(others, spares, movedSlots, rollouts, takeovers, away, emptyPods);
     }
 
-    public OtherOperations withAway(List<AwayReplica> replicas) {
+    public OtherOperations withAway(List<UnavailableReplica> replicas) {
         return new OtherOperations(peers, lent, guests, rollouts, takeovers, replicas, emptyPods);
     }
 

@@ -13,7 +13,7 @@ import dev.redismaintenance.cluster.slots.Transfer;
 import dev.redismaintenance.cluster.view.Loan;
 import dev.redismaintenance.cluster.view.Placement;
 import dev.redismaintenance.cluster.view.SnapshotRequestList;
-import dev.redismaintenance.cluster.view.RepairRecord;
+import dev.redismaintenance.cluster.view.PlacementRepairProgress;
 import dev.redismaintenance.snapshot.Snapshot;
 import java.time.Instant;
 import java.util.List;
@@ -194,7 +194,7 @@ public interface Kubernetes extends Machines {
     }
 
     /** @throws KubernetesException a conflict if the ProtectedCluster has changed since */
-    void recordRepair(String namespace, StoredProtectedCluster report, RepairRecord record) throws KubernetesException;
+    void recordRepair(String namespace, StoredProtectedCluster report, PlacementRepairProgress record) throws KubernetesException;
 
     /** Sets or removes the label which says that the pod's cluster cannot lose the pod's Kubernetes Node. */
     void sayAtRisk(String namespace, String pod, boolean atRisk) throws KubernetesException;
@@ -208,7 +208,7 @@ public interface Kubernetes extends Machines {
     void tryWrite(String namespace, PlannedWrite write) throws KubernetesException;
 
     /** Returns the limits of the namespace's ResourceQuotas. */
-    List<Quota> quotas(String namespace) throws KubernetesException;
+    List<ResourceQuotaLimit> quotas(String namespace) throws KubernetesException;
 
     /**
      * @param warning  a person should look

@@ -4,7 +4,7 @@ import dev.redismaintenance.api.ConditionStatus;
 import dev.redismaintenance.api.ProtectedCluster;
 import dev.redismaintenance.api.ProtectedClusterStatus;
 import dev.redismaintenance.cluster.pod.PlacementMode;
-import dev.redismaintenance.cluster.view.RepairRecord;
+import dev.redismaintenance.cluster.view.PlacementRepairProgress;
 import dev.redismaintenance.snapshot.RepairRecordText;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import java.util.List;
@@ -19,11 +19,11 @@ import org.slf4j.LoggerFactory;
  * @param status empty from the creation of the resource until its first status is written
  */
 public record StoredProtectedCluster(
-        String name, String version, Optional<ProtectedClusterStatus> status, RepairRecord repair) {
+        String name, String version, Optional<ProtectedClusterStatus> status, PlacementRepairProgress repair) {
     private static final Logger LOG = LoggerFactory.getLogger(StoredProtectedCluster.class);
 
     public StoredProtectedCluster(String name, String version, Optional<ProtectedClusterStatus> status) {
-        this(name, version, status, RepairRecord.NONE);
+        this(name, version, status, PlacementRepairProgress.NONE);
     }
 
     public static StoredProtectedCluster of(ProtectedCluster resource) {
@@ -35,15 +35,15 @@ public record StoredProtectedCluster(
     }
 
     /**
-     * Reads the progress of the placement repair from its annotation. A damaged annotation is ignored. The repair then
-     * plans anew, and the new plan also gives each shard a replica.
+     * Reads the progress of the placement repair from its annotation. A damaged annotation is safe to ignore: the
+     * operator then plans the repair anew, and the new plan also covers a shard that was left without a replica.
      */
-    private static RepairRecord repairOf(ObjectMeta metadata) {
+    private static PlacementRepairProgress repairOf(ObjectMeta metadata) {
         try {
             return Optional.ofNullable(metadata.getAnnotations())
                     .map(all -> all.get(RepairRecordText.ANNOTATION))
                     .map(RepairRecordText::read)
-                    .orElse(RepairRecord.NONE);
+                    .orElse(PlacementRepairProgress.NONE);
         } catch (IllegalArgumentException e) {
             LOG.warn(
                     "the annotation {} of the ProtectedCluster {}/{} is ignored: {}",
@@ -51,17 +51,17 @@ public record StoredProtectedCluster(
                     metadata.getNamespace(),
                     metadata.getName(),
                     e.getMessage());
-            return RepairRecord.NONE;
+            return PlacementRepairProgress.NONE;
         }
     }
 
     /**
-     * Returns whether the reconciliation of the cluster has to work on the placement repair. That is the case if
-     * progress is stored, or if the status lists steps and the annotation allows a repair. So the operator takes no
-     * step before the status has shown the planned steps.
+     * Returns whether the placement repair has work to do: either a repair has stored its progress, or the status lists
+     * planned steps and the user's annotation allows them. The steps are taken from the status, so that users can see
+     * each step there before the operator takes it.
      */
     public boolean needsPass() {
-        return !repair.equals(RepairRecord.NONE)
+        return !repair.equals(PlacementRepairProgress.NONE)
                 || status.map(ProtectedClusterStatus::repair)
                         .filter(shown ->
                                 !shown.steps().isEmpty() && !shown.placement().equals(PlacementMode.KEEP.text()))
@@ -69,9 +69,9 @@ public record StoredProtectedCluster(
     }
 
     /**
-     * Returns why the worker could not be drained. The status lists only some workers, and those that cannot be drained
-     * come first. So an omitted worker can be undrainable only if all listed workers are undrainable. In that case the
-     * omitted worker gets the message of the first listed worker.
+     * Returns why the worker could not be drained, according to the status. The status lists at most ten workers, the
+     * undrainable ones first. If all of them are undrainable and more were omitted, an unlisted worker is assumed to be
+     * undrainable too, and gets a general message.
      */
     public Optional<String> whyNotDrainable(String worker) {
         List<ProtectedClusterStatus.Worker> listed =

@@ -31,7 +31,7 @@ public final class Decisions {
 
     private static List<Verdict> ask(Situation s, ClusterView after, UnavailableNodes away, Set<NodeId> touched, Map<NodeId, Long> sending,
             Optional<Step> step) {
-        Map<NodeId, List<String>> denied = StepCommands.lacking(s, after, step);
+        Map<NodeId, List<String>> denied = MissingAclCommands.lacking(s, after, step);
         return s.rights().overrides().apply(Gates.ask(new Question(s.view(), after, away, touched, denied, s.others(), s.begun(),
                 new Moving(Map.of(), 0, s.ours(), s.slots().left(), s.rights().keyLoss(), sending, s.node()), excused(s, after))));
     }

@@ -23,7 +23,7 @@ final class ActionEndpoints {
     }
 
     JsonNode start(RestRequest call) throws RestException {
-        Action action = Action.parse(call.parameter("action"));
+        NodeActionType action = NodeActionType.parse(call.parameter("action"));
         Node node = Node.fromPath(call);
         Cluster cluster = call.cluster();
         ObjectNode spec = ActionOptions.toSpec(
@@ -39,7 +39,7 @@ final class ActionEndpoints {
                                     "node " + node.uid() + " has no such snapshot as snapshot_name says"))
                             .configMap());
         }
-        if (action == Action.MAINTENANCE_OFF
+        if (action == NodeActionType.MAINTENANCE_OFF
                 && node.own().filter(NodeAction::holds).isEmpty()) {
             requireSomethingToEnd(call, node, snapshot.isTextual());
         }
@@ -57,7 +57,10 @@ final class ActionEndpoints {
         return Json.object().put("status", "queued").put("task_id", id).put("action_uid", id);
     }
 
-    /** Refuses a maintenance_off that would complete without the effect that the caller expects. */
+    /**
+     * Refuses a maintenance_off call that would report success without doing what the caller expects. For example, the
+     * node would stay in maintenance because another client's NodeMaintenance keeps it there.
+     */
     private static void requireSomethingToEnd(RestRequest call, Node node, boolean namesSnapshot) throws RestException {
         if (node.otherName().isPresent()) {
             throw heldByOther(node, node.otherName().get());
@@ -74,8 +77,9 @@ final class ActionEndpoints {
     }
 
     /**
-     * Also checks the pod's maintenance label and annotation, because a node stays in maintenance if its
-     * NodeMaintenance was removed by force.
+     * Returns whether the node is in maintenance, or entering or leaving it. The pod's maintenance label and annotation
+     * are checked too, because they remain if somebody removes the NodeMaintenance without letting the operator restore
+     * the node.
      */
     private static boolean inMaintenance(RestRequest call, Node node) throws RestException {
         boolean underWay = node.own()
@@ -84,10 +88,11 @@ final class ActionEndpoints {
         return underWay || call.client().isMarked(node.pod());
     }
 
-    private static void update(RestRequest call, Node node, Action action, ObjectNode annotations, ObjectNode spec)
+    private static void update(
+            RestRequest call, Node node, NodeActionType action, ObjectNode annotations, ObjectNode spec)
             throws RestException {
         NodeMaintenance own = node.own().orElseThrow();
-        Action current = NodeAction.currentAction(own);
+        NodeActionType current = NodeAction.currentAction(own);
         if (own.getMetadata().getDeletionTimestamp() != null) {
             throw RestException.conflict(
                     "the last action of node " + node.uid() + " is being cleared; repeat the call when it is gone");
@@ -103,13 +108,16 @@ final class ActionEndpoints {
     }
 
     JsonNode get(RestRequest call) throws RestException {
-        Action action = Action.parse(call.parameter("action"));
+        NodeActionType action = NodeActionType.parse(call.parameter("action"));
         return toJson(Node.fromPath(call).find(action).orElseThrow(() -> notRequested(action)));
     }
 
-    /** Cancels a running action, or clears one that has ended. A node whose maintenance_on has completed stays in maintenance. */
+    /**
+     * Handles DELETE for a maintenance_on or maintenance_off call: cancels it if it is still running, and otherwise
+     * removes its record. Removing the record of a completed maintenance_on leaves the node in maintenance.
+     */
     JsonNode cancelOrClear(RestRequest call) throws RestException {
-        Action action = Action.parse(call.parameter("action"));
+        NodeActionType action = NodeActionType.parse(call.parameter("action"));
         Node node = Node.fromPath(call);
         NodeAction task = node.find(action).orElseThrow(() -> notRequested(action));
         if (node.own().isEmpty()) {
@@ -120,18 +128,19 @@ final class ActionEndpoints {
         boolean isCurrent = NodeAction.currentAction(own) == action;
         boolean released =
                 task.state() == ActionState.completed || task.reason().equals(Reason.HeldByOthers.name());
-        boolean deletable = MaintenanceRequest.of(own).givenUp() || (action == Action.MAINTENANCE_OFF && released);
+        boolean deletable =
+                MaintenanceRequest.of(own).givenUp() || (action == NodeActionType.MAINTENANCE_OFF && released);
         if (isCurrent && deletable) {
             call.client().delete(own);
         } else if (!isCurrent || task.state() == ActionState.completed) {
             call.client().patch(own, Json.object().put(action.annotation(), ""), Json.object());
-        } else if (action == Action.MAINTENANCE_OFF) {
+        } else if (action == NodeActionType.MAINTENANCE_OFF) {
             throw RestException.conflict(
                     "leaving maintenance cannot be cancelled; to go back into it, ask for maintenance_on");
         } else {
-            // A maintenance_on that has failed half-way is switched off too. Otherwise it would resume as soon as the
-            // cause of the failure is gone.
-            ObjectNode off = ActionOptions.toSpec(Action.MAINTENANCE_OFF, Json.object(), List.of());
+            // Cancelling a maintenance_on sets the NodeMaintenance to Off, even if it has already failed half-way.
+            // Otherwise the operator would resume it as soon as the cause of the failure is gone.
+            ObjectNode off = ActionOptions.toSpec(NodeActionType.MAINTENANCE_OFF, Json.object(), List.of());
             String cancelled = task.finalAnnotation(ActionState.cancelled);
             call.client().patch(own, Json.object().put(action.annotation(), cancelled), off);
         }
@@ -143,7 +152,7 @@ final class ActionEndpoints {
                 + ", which was not made here: delete that one");
     }
 
-    private static RestException notRequested(Action action) {
+    private static RestException notRequested(NodeActionType action) {
         return RestException.notFound(
                 "action_not_exist", action.apiName() + " was not asked for on this node, or was cleared");
     }
@@ -209,7 +218,7 @@ final class ActionEndpoints {
         if (task.state() == ActionState.failed) {
             json.put("error_code", task.errorCode()).put("error_message", task.message());
         } else if (task.state() == ActionState.completed && !task.message().isEmpty()) {
-            // The message lists what could not be restored.
+            // A call can complete although some roles, slots or settings were not restored. The message lists them.
             json.put("message", task.message());
         }
         return json;

@@ -13,7 +13,7 @@ import java.util.TreeSet;
  */
 final class ActionOptions {
     static final String SNAPSHOT_NAME = "snapshot_name";
-    /** The limit is the same as in the rladmin plugin, which accepts numbers of up to six digits. */
+    /** The highest {@code max_concurrent_actions}. The kubectl rladmin plugin has the same limit of six digits. */
     private static final int MAX_MOVES = 999_999;
 
     private static final int MAX_ECHOED_LENGTH = 60;
@@ -31,11 +31,11 @@ final class ActionOptions {
     private ActionOptions() {}
 
     /** @param databases the names by which a client may refer to the cluster's only database */
-    static ObjectNode toSpec(Action action, JsonNode body, List<String> databases) throws RestException {
+    static ObjectNode toSpec(NodeActionType action, JsonNode body, List<String> databases) throws RestException {
         if (!(body.isMissingNode() || body.isNull() || body.isObject())) {
             throw RestException.badRequest("the body has to be a JSON object, such as {}");
         }
-        Set<String> known = action == Action.MAINTENANCE_ON ? ON_FIELDS : OFF_FIELDS;
+        Set<String> known = action == NodeActionType.MAINTENANCE_ON ? ON_FIELDS : OFF_FIELDS;
         for (Map.Entry<String, JsonNode> field : body.properties()) {
             String name = field.getKey();
             if (!known.contains(name)) {
@@ -43,7 +43,7 @@ final class ActionOptions {
                         + String.join(", ", new TreeSet<>(known)));
             }
         }
-        ObjectNode spec = action == Action.MAINTENANCE_ON ? onSpec(body, databases) : offSpec(body);
+        ObjectNode spec = action == NodeActionType.MAINTENANCE_ON ? onSpec(body, databases) : offSpec(body);
         JsonNode moves = body.path("max_concurrent_actions");
         if (!absent(moves)) {
             if (!moves.isIntegralNumber()
@@ -64,11 +64,12 @@ final class ActionOptions {
     private static ObjectNode onSpec(JsonNode body, List<String> databases) throws RestException {
         checkEvictDbs(body.path("evict_dbs"), databases);
         flag(body, "evict_active_active_replica", true);
-        // In Redis Enterprise, demote_node concerns the master of the cluster manager, which does not exist here.
-        // Passing it on as demoteNode would refuse a primary without a replica.
+        // demote_node is validated and then ignored. In Redis Enterprise, it concerns the cluster manager, which does
+        // not exist here. Our spec.demoteNode means something else: with it, the operator would refuse the maintenance
+        // of a primary that has no replica.
         flag(body, "demote_node", false);
         boolean evicts = flag(body, "evict_ha_replica", true) && !flag(body, "keep_slave_shards", false);
-        return commonSpec(Action.MAINTENANCE_ON)
+        return commonSpec(NodeActionType.MAINTENANCE_ON)
                 .put("overwriteSnapshot", flag(body, "overwrite_snapshot", false))
                 .put("evictHaReplica", evicts)
                 .put("maxConcurrentMoves", 1)
@@ -87,10 +88,10 @@ final class ActionOptions {
                     "snapshot_name says what to restore and skip_shards_restore says to restore nothing: leave one "
                             + "of them out");
         }
-        return commonSpec(Action.MAINTENANCE_OFF).put("skipShardsRestore", skips);
+        return commonSpec(NodeActionType.MAINTENANCE_OFF).put("skipShardsRestore", skips);
     }
 
-    private static ObjectNode commonSpec(Action action) {
+    private static ObjectNode commonSpec(NodeActionType action) {
         return Json.object()
                 .put("mode", action.mode().name())
                 .put("dryRun", false)

@@ -1,7 +1,7 @@
 package dev.redismaintenance.snapshot;
 
 import dev.redismaintenance.cluster.NodeId;
-import dev.redismaintenance.cluster.view.RepairRecord;
+import dev.redismaintenance.cluster.view.PlacementRepairProgress;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
@@ -10,7 +10,10 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Writes a {@link RepairRecord} as the annotation of a ProtectedCluster, with one line for each fact, and reads it. */
+/**
+ * Converts the progress of a placement repair ({@link PlacementRepairProgress}) to and from the text of an annotation on the
+ * ProtectedCluster. Each line begins with a word that says what it records, such as {@code move} or {@code failover}.
+ */
 public final class RepairRecordText {
     public static final String ANNOTATION = "redis-maintenance.dev/repair";
 
@@ -18,14 +21,14 @@ public final class RepairRecordText {
 
     private RepairRecordText() {}
 
-    public static String write(RepairRecord record) {
+    public static String write(PlacementRepairProgress record) {
         Stream<String> attempts = record.attempts().stream()
                 .map(one -> words(one.failover() ? "failover" : "attachment", one.node(), one.at(), one.run()));
         return Stream.concat(record.change().stream().flatMap(RepairRecordText::lines), attempts)
                 .collect(Collectors.joining("\n"));
     }
 
-    private static Stream<String> lines(RepairRecord.Change change) {
+    private static Stream<String> lines(PlacementRepairProgress.Change change) {
         Stream<String> moves = Stream.concat(Stream.of(change.first()), change.second().stream())
                 .map(move -> words(
                         "move",
@@ -43,15 +46,16 @@ public final class RepairRecordText {
     }
 
     /**
-     * A line with an unknown first word is skipped, so that a later version can add facts.
+     * Parses the annotation. A line with an unknown first word is skipped, so that this operator can still read what a
+     * later version has written.
      *
      * @throws IllegalArgumentException if a known line cannot be read
      */
-    public static RepairRecord read(String text) {
-        List<RepairRecord.Move> moves = new ArrayList<>();
+    public static PlacementRepairProgress read(String text) {
+        List<PlacementRepairProgress.Move> moves = new ArrayList<>();
         List<NodeId> pinned = new ArrayList<>();
-        List<RepairRecord.Attempt> attempts = new ArrayList<>();
-        Optional<RepairRecord.Change> change = Optional.empty();
+        List<PlacementRepairProgress.Attempt> attempts = new ArrayList<>();
+        Optional<PlacementRepairProgress.Change> change = Optional.empty();
         try {
             for (String line : text.lines().toList()) {
                 String[] words = line.split(" ", -1);
@@ -60,7 +64,7 @@ public final class RepairRecordText {
                     case "pinned" -> pinned.add(new NodeId(words[1]));
                     case "change" -> change = Optional.of(change(words, moves, pinned));
                     case "failover", "attachment" ->
-                        attempts.add(new RepairRecord.Attempt(
+                        attempts.add(new PlacementRepairProgress.Attempt(
                                 words[0].equals("failover"), new NodeId(words[1]), words[3], Instant.parse(words[2])));
                     default -> {}
                 }
@@ -68,20 +72,21 @@ public final class RepairRecordText {
         } catch (IndexOutOfBoundsException | DateTimeParseException e) {
             throw new IllegalArgumentException("a line is incomplete or has no valid time", e);
         }
-        return new RepairRecord(change, attempts);
+        return new PlacementRepairProgress(change, attempts);
     }
 
-    private static RepairRecord.Move move(String[] words) {
+    private static PlacementRepairProgress.Move move(String[] words) {
         Optional<Integer> home =
                 Optional.of(words[3]).filter(word -> !word.equals(NO_SHARD)).map(Integer::parseUnsignedInt);
-        return new RepairRecord.Move(new NodeId(words[1]), Integer.parseUnsignedInt(words[2]), home);
+        return new PlacementRepairProgress.Move(new NodeId(words[1]), Integer.parseUnsignedInt(words[2]), home);
     }
 
-    private static RepairRecord.Change change(String[] words, List<RepairRecord.Move> moves, List<NodeId> pinned) {
-        return new RepairRecord.Change(
+    private static PlacementRepairProgress.Change change(
+            String[] words, List<PlacementRepairProgress.Move> moves, List<NodeId> pinned) {
+        return new PlacementRepairProgress.Change(
                 moves.get(0),
                 moves.stream().skip(1).findFirst(),
-                RepairRecord.Phase.valueOf(words[1]),
+                PlacementRepairProgress.Phase.valueOf(words[1]),
                 pinned,
                 Instant.parse(words[2]),
                 Instant.parse(words[3]));

@@ -33,8 +33,8 @@ final class CredentialSecretCodec {
      * @param known the credentials of the last read. Their certificates are reused if unchanged, because parsing is
      *     slow
      */
-    static Credentials read(Map<String, String> data, Credentials known) {
-        return new Credentials(
+    static WebhookCredentials read(Map<String, String> data, WebhookCredentials known) {
+        return new WebhookCredentials(
                 credential(data, CURRENT, known),
                 credential(data, NEXT, known),
                 credential(data, PREVIOUS, known),
@@ -42,7 +42,7 @@ final class CredentialSecretCodec {
     }
 
     /** Returns a copy of the Secret's data with the given credentials. Entries that are not the operator's are kept. */
-    static Map<String, String> write(Map<String, String> data, Credentials credentials) {
+    static Map<String, String> write(Map<String, String> data, WebhookCredentials credentials) {
         Map<String, String> written = new TreeMap<>(data);
         put(written, CURRENT, credentials.current());
         put(written, NEXT, credentials.next());
@@ -52,23 +52,25 @@ final class CredentialSecretCodec {
         return written;
     }
 
-    private static void put(Map<String, String> data, String prefix, Optional<Credential> credential) {
+    private static void put(Map<String, String> data, String prefix, Optional<WebhookCredential> credential) {
         List.of(TOKEN_KEY, CERTIFICATE, KEY).forEach(part -> data.remove(prefix + part));
         credential.ifPresent(present ->
                 data.put(prefix + TOKEN_KEY, encode(present.tokenKey().hex())));
-        credential.flatMap(Credential::certificate).ifPresent(certificate -> {
+        credential.flatMap(WebhookCredential::certificate).ifPresent(certificate -> {
             data.put(prefix + CERTIFICATE, encode(certificate.pem()));
             data.put(prefix + KEY, encode(certificate.keyPem()));
         });
     }
 
-    private static Optional<Credential> credential(Map<String, String> data, String prefix, Credentials known) {
+    private static Optional<WebhookCredential> credential(
+            Map<String, String> data, String prefix, WebhookCredentials known) {
         return text(data, prefix + TOKEN_KEY)
                 .flatMap(TokenKey::parse)
-                .map(key -> new Credential(key, certificate(data, prefix, known)));
+                .map(key -> new WebhookCredential(key, certificate(data, prefix, known)));
     }
 
-    private static Optional<ServerCertificate> certificate(Map<String, String> data, String prefix, Credentials known) {
+    private static Optional<ServerCertificate> certificate(
+            Map<String, String> data, String prefix, WebhookCredentials known) {
         Optional<String> pem = text(data, prefix + CERTIFICATE);
         if (pem.isEmpty()) {
             return Optional.empty();

@@ -25,7 +25,7 @@ final class Fabric8WebhookCredentialStore implements WebhookCredentialStore, Aut
     private final String configurationName;
     private final List<ObjectWatch<?>> watches;
     private Secret secret = new Secret();
-    private Credentials credentials = Credentials.NONE;
+    private WebhookCredentials credentials = WebhookCredentials.NONE;
     private String configurationVersion = "";
     private List<Integer> ownWebhooks = List.of();
 
@@ -90,7 +90,7 @@ final class Fabric8WebhookCredentialStore implements WebhookCredentialStore, Aut
     }
 
     @Override
-    public Credentials credentials() throws WebhookProblem {
+    public WebhookCredentials credentials() throws WebhookProblem {
         Secret read = WebhookObjectCalls.require(secretName, secret(client));
         if (!data(read).equals(data(secret))) {
             credentials = CredentialSecretCodec.read(data(read), credentials);
@@ -100,7 +100,7 @@ final class Fabric8WebhookCredentialStore implements WebhookCredentialStore, Aut
     }
 
     @Override
-    public boolean store(Credentials changed) throws WebhookProblem {
+    public boolean store(WebhookCredentials changed) throws WebhookProblem {
         Secret written = new SecretBuilder(secret)
                 .withData(CredentialSecretCodec.write(data(secret), changed))
                 .build();

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.redismaintenance.operator.drains.Workload;
+import dev.redismaintenance.operator.drains.FailClosedWorkload;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -42,10 +42,12 @@ final class FailClosedEntries {
     private FailClosedEntries() {}
 
     /**
-     * @param first the operator's entry in the main configuration. The result has no entries if that entry is missing,
-     *     or already fails closed
+     * Builds the webhook entries with {@code failurePolicy: Fail} for the pods of these workloads.
+     *
+     * @param first the operator's entry in the main ValidatingWebhookConfiguration, which is copied. The result is
+     *     empty if that entry is missing, or already has {@code failurePolicy: Fail}
      */
-    static ArrayNode write(Optional<JsonNode> first, Set<Workload> workloads) {
+    static ArrayNode write(Optional<JsonNode> first, Set<FailClosedWorkload> workloads) {
         ArrayNode entries = JsonNodeFactory.instance.arrayNode();
         if (failsOpen(first)) {
             for (String pattern : patterns(workloads)) {
@@ -65,7 +67,7 @@ final class FailClosedEntries {
      * Returns the workloads that the entries select. An entry in any other format than the operator's is ignored, so
      * the next write replaces it.
      */
-    static Set<Workload> read(JsonNode entries) {
+    static Set<FailClosedWorkload> read(JsonNode entries) {
         return entries.findValuesAsText(EXPRESSION).stream()
                 .map(SELECTION::matcher)
                 .filter(Matcher::find)
@@ -73,12 +75,12 @@ final class FailClosedEntries {
                         Stream.of(selection.group(1).replace("[.]", ".").split("[|]")))
                 .map(WORKLOAD::matcher)
                 .filter(Matcher::matches)
-                .map(found -> new Workload(found.group(1), found.group(2), found.group(3) != null))
+                .map(found -> new FailClosedWorkload(found.group(1), found.group(2), found.group(3) != null))
                 .collect(Collectors.toSet());
     }
 
     /** The workloads are sorted, so that all operator pods write the same text. */
-    private static List<String> patterns(Set<Workload> workloads) {
+    private static List<String> patterns(Set<FailClosedWorkload> workloads) {
         List<String> patterns = new ArrayList<>();
         StringBuilder pattern = new StringBuilder();
         for (String one :
@@ -99,7 +101,7 @@ final class FailClosedEntries {
      * Only the dot has to be escaped. No other character of a Kubernetes name is special in a regular expression or a
      * CEL string.
      */
-    private static String pattern(Workload workload) {
+    private static String pattern(FailClosedWorkload workload) {
         return workload.namespace() + "/" + workload.name().replace(".", "[.]")
                 + (workload.statefulSet() ? ORDINAL : "");
     }
@@ -110,8 +112,9 @@ final class FailClosedEntries {
         ArrayNode conditions = entry.withArrayProperty(CONDITIONS);
         String expression = selection;
         if (conditions.size() >= MAX_CONDITIONS) {
-            // The entry has no room for another condition, so the selection is joined to the last condition. The line
-            // break ends any comment at the end of the user's expression.
+            // Kubernetes limits the number of matchConditions, and the user's conditions have reached that limit. So
+            // the pod selection is joined to the last one. The line break ends any comment in the user's CEL
+            // expression.
             expression = "("
                     + conditions.remove(conditions.size() - 1).path(EXPRESSION).asText() + "\n) && " + selection;
         }

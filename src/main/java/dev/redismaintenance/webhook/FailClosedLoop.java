@@ -1,8 +1,8 @@
 package dev.redismaintenance.webhook;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import dev.redismaintenance.operator.drains.FailClosedWorkload;
 import dev.redismaintenance.operator.drains.FailClosedWorkloads;
-import dev.redismaintenance.operator.drains.Workload;
 import dev.redismaintenance.webhook.FailClosedConfiguration.Stored;
 import java.util.HashSet;
 import java.util.Set;
@@ -11,10 +11,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the {@link FailClosedConfiguration} up to date with the main webhook configuration and with the workloads that
- * have to fail closed. Every operator pod runs this loop without leader election, because a leader could be the very
- * pod that has stopped answering. The methods may run concurrently, because each write has the resourceVersion that was
- * read as its precondition.
+ * Keeps the {@link FailClosedConfiguration} up to date. It lists the workloads whose pods must not stop while the
+ * webhook does not answer. Every operator pod runs this loop without leader election, because a leader could be the
+ * very pod that has stopped answering. The methods are thread-safe, because a write fails if the resourceVersion has
+ * changed since the read.
  */
 record FailClosedLoop(FailClosedConfiguration configuration, FailClosedWorkloads workloads) {
     private static final Logger LOG = LoggerFactory.getLogger(FailClosedLoop.class);
@@ -25,11 +25,12 @@ record FailClosedLoop(FailClosedConfiguration configuration, FailClosedWorkloads
     private static final int MAX_WRITES = 8;
 
     /**
-     * Adds the workloads with a pod that somebody has asked to stop, or that is in maintenance. This method sends no
+     * Adds a workload to the configuration with {@code failurePolicy: Fail} as soon as one of its pods is in
+     * maintenance or is asked to stop. That pod then stays even if the webhook stops answering. This method sends no
      * request while there is no such workload.
      */
     void addUrgent() throws WebhookProblem {
-        Set<Workload> urgent = workloads.urgent();
+        Set<FailClosedWorkload> urgent = workloads.urgent();
         if (urgent.isEmpty()) {
             return;
         }
@@ -37,7 +38,7 @@ record FailClosedLoop(FailClosedConfiguration configuration, FailClosedWorkloads
         if (FailClosedEntries.failsOpen(stored.first())
                 && !FailClosedEntries.read(stored.entries()).containsAll(urgent)) {
             update(present -> {
-                Set<Workload> all = new HashSet<>(present);
+                Set<FailClosedWorkload> all = new HashSet<>(present);
                 all.addAll(urgent);
                 return all;
             });
@@ -53,8 +54,8 @@ record FailClosedLoop(FailClosedConfiguration configuration, FailClosedWorkloads
     }
 
     /**
-     * Returns false instead of reporting a problem. An installation that never fails closed needs neither the
-     * fail-closed configuration nor the permission to read it.
+     * Returns whether the operator can read the webhook configuration with {@code failurePolicy: Fail}. A failure is
+     * only logged, because an installation that has this feature turned off needs no such configuration.
      */
     private boolean isReadable() {
         try {
@@ -66,11 +67,12 @@ record FailClosedLoop(FailClosedConfiguration configuration, FailClosedWorkloads
         }
     }
 
-    private void update(UnaryOperator<Set<Workload>> change) throws WebhookProblem {
+    private void update(UnaryOperator<Set<FailClosedWorkload>> change) throws WebhookProblem {
         for (int writes = 0; writes < MAX_WRITES; writes++) {
             Stored stored = configuration.read();
-            Set<Workload> present = FailClosedEntries.read(stored.entries());
-            Set<Workload> next = FailClosedEntries.failsOpen(stored.first()) ? change.apply(present) : Set.of();
+            Set<FailClosedWorkload> present = FailClosedEntries.read(stored.entries());
+            Set<FailClosedWorkload> next =
+                    FailClosedEntries.failsOpen(stored.first()) ? change.apply(present) : Set.of();
             ArrayNode entries = FailClosedEntries.write(stored.first(), next);
             if (entries.isEmpty() ? stored.entries().isEmpty() : entries.equals(stored.entries())) {
                 return;
@@ -85,7 +87,7 @@ record FailClosedLoop(FailClosedConfiguration configuration, FailClosedWorkloads
                 "Something else keeps changing the second configuration of the webhook. Let it ignore that object.");
     }
 
-    private static void log(String change, Set<Workload> these, Set<Workload> except) {
+    private static void log(String change, Set<FailClosedWorkload> these, Set<FailClosedWorkload> except) {
         these.stream()
                 .filter(workload -> !except.contains(workload))
                 .forEach(workload -> LOG.info("the pods of {}/{} {}", workload.namespace(), workload.name(), change));

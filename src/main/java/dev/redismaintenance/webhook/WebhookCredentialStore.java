@@ -10,12 +10,12 @@ interface WebhookCredentialStore {
     /** Returns the entries of the configuration that call the operator's Service. Throws if there is no such entry. */
     List<WebhookRegistration> registrations() throws WebhookProblem;
 
-    Credentials credentials() throws WebhookProblem;
+    WebhookCredentials credentials() throws WebhookProblem;
 
     /** Returns whether the Secret or the configuration may have changed since the last call of this method. */
     boolean takeChange();
 
-    boolean store(Credentials credentials) throws WebhookProblem;
+    boolean store(WebhookCredentials credentials) throws WebhookProblem;
 
     boolean register(CredentialPlanner.Register step) throws WebhookProblem;
 }

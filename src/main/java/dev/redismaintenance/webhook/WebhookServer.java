@@ -68,7 +68,7 @@ final class WebhookServer implements CredentialLoop.Server, AutoCloseable {
     private final ConnectionLimiter connections;
     private final Duration longestCall;
     private final ReloadableKeyManager keys = new ReloadableKeyManager();
-    private volatile Credentials credentials = Credentials.NONE;
+    private volatile WebhookCredentials credentials = WebhookCredentials.NONE;
     private volatile Optional<HttpServer> server = Optional.empty();
     private volatile boolean leaving;
     private volatile boolean warmingUp;
@@ -97,7 +97,7 @@ final class WebhookServer implements CredentialLoop.Server, AutoCloseable {
     }
 
     @Override
-    public void accept(Credentials accepted) {
+    public void accept(WebhookCredentials accepted) {
         credentials = accepted;
     }
 
@@ -139,7 +139,7 @@ final class WebhookServer implements CredentialLoop.Server, AutoCloseable {
     }
 
     /**
-     * Sends a few dry runs to this server ({@link WarmUp}), which the metrics do not count. The server must already
+     * Sends a few dry runs to this server ({@link WebhookWarmUp}), which the metrics do not count. The server must already
      * have its certificate and credentials.
      */
     void warmUp() throws WebhookProblem {
@@ -150,7 +150,7 @@ final class WebhookServer implements CredentialLoop.Server, AutoCloseable {
                 .path(clock.instant(), settings.timing().tokenPeriod());
         warmingUp = true;
         try {
-            await(WarmUp.call(vertx, settings.host(), port(), presented.orElseThrow(), path));
+            await(WebhookWarmUp.call(vertx, settings.host(), port(), presented.orElseThrow(), path));
         } catch (CompletionException e) {
             throw new WebhookProblem(
                     "The webhook does not answer its own call: " + e.getCause() + ". The operator tries again.");
@@ -222,7 +222,7 @@ final class WebhookServer implements CredentialLoop.Server, AutoCloseable {
                     false);
         } else if (bufferedBytes + chunk.length() > MAX_BUFFERED_BYTES) {
             String message = "The webhook receives too many large requests at a time. Try again.";
-            // The API server repeats the call within its timeout only with this header.
+            // With Retry-After, the API server repeats the call. Without it, the call fails at once.
             request.response().putHeader("Retry-After", "1");
             send(
                     request,
@@ -267,8 +267,8 @@ final class WebhookServer implements CredentialLoop.Server, AutoCloseable {
     }
 
     /**
-     * Closes all connections, and waits for the calls that are under way. The wait ends one second after half of the
-     * longest possible call, within which the policy answers every request that it may refuse.
+     * Closes all connections at shutdown, and waits for the calls that are under way. The webhook decides each request
+     * that it could refuse within half of the API server's timeout. So the wait ends one second after that time.
      */
     void finishCalls() {
         leave();

@@ -1,7 +1,7 @@
 package dev.redismaintenance.gate;
 
 import dev.redismaintenance.memory.Topology;
-import dev.redismaintenance.operator.observe.RequestOrder;
+import dev.redismaintenance.operator.observe.MaintenanceOrder;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -9,14 +9,16 @@ import org.junit.jupiter.api.Test;
 class ConflictingMaintenancesTest {
     private final Gate gate = new NoOtherOperation();
 
-    /** Returns a maintenance of the pod and its worker that has begun, and has not handed over yet. */
+    /**
+     * Returns another, earlier maintenance of this pod and its worker. It has begun, but no failover has happened yet.
+     */
     private static Peer begun(Asking asking, String pod) {
         return new Peer(
                 "other",
                 pod,
                 Optional.of(asking.cluster().id(pod)),
                 Optional.empty(),
-                RequestOrder.withPrecedence(Set.of(Peer.Is.WANTING, Peer.Is.EARLIER, Peer.Is.BEGUN), false, true));
+                MaintenanceOrder.withPrecedence(Set.of(Peer.Is.WANTING, Peer.Is.EARLIER, Peer.Is.BEGUN), false, true));
     }
 
     private Verdict answer(Topology topology, String own, String other) {

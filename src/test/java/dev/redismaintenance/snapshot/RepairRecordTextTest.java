@@ -4,13 +4,16 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.redismaintenance.cluster.NodeId;
-import dev.redismaintenance.cluster.view.RepairRecord;
+import dev.redismaintenance.cluster.view.PlacementRepairProgress;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests the format of the annotation in which the operator stores a repair. */
+/**
+ * Tests the format of the annotation in which the operator records its progress while it spreads primaries and replicas
+ * over the workers.
+ */
 class RepairRecordTextTest {
     private static final String A = "a".repeat(40);
     private static final String B = "b".repeat(40);
@@ -24,10 +27,10 @@ class RepairRecordTextTest {
 
     @Test
     void a_stored_record_is_read_whole_and_written_as_it_was() {
-        RepairRecord record = RepairRecordText.read(TEXT);
+        PlacementRepairProgress record = RepairRecordText.read(TEXT);
 
         assertEquals(
-                Optional.of(new RepairRecord.Move(new NodeId(B), 0, Optional.of(5461))),
+                Optional.of(new PlacementRepairProgress.Move(new NodeId(B), 0, Optional.of(5461))),
                 record.change().orElseThrow().second());
         assertEquals(TEXT, RepairRecordText.write(record));
     }

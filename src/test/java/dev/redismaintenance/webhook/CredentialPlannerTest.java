@@ -38,7 +38,7 @@ class CredentialPlannerTest {
         final List<Pod> pods = List.of(new Pod(-15), new Pod(0), new Pod(15));
         final Deque<WebhookRegistration> recent = new ArrayDeque<>();
         Instant now = BEGIN;
-        Credentials secret = Credentials.NONE;
+        WebhookCredentials secret = WebhookCredentials.NONE;
         WebhookRegistration configuration = BLANK;
         int issued;
         int writes;
@@ -54,9 +54,9 @@ class CredentialPlannerTest {
          */
         final class Pod {
             final int skewSeconds;
-            Credentials served = Credentials.NONE;
+            WebhookCredentials served = WebhookCredentials.NONE;
             Optional<WebhookRegistration> readConfiguration = Optional.empty();
-            Credentials readSecret;
+            WebhookCredentials readSecret;
             Optional<Step> step = Optional.empty();
 
             Pod(int skewSeconds) {
@@ -99,7 +99,7 @@ class CredentialPlannerTest {
 
             boolean answers(WebhookRegistration call) {
                 ServerCertificate certificate =
-                        served.current().flatMap(Credential::certificate).orElseThrow();
+                        served.current().flatMap(WebhookCredential::certificate).orElseThrow();
                 return call.bundle().contains(certificate.pem())
                         && certificate.defect(SETTINGS.dnsName(), now).isEmpty()
                         && served.accepts(call.path(), clock(), TIMING.tokenPeriod());
@@ -107,10 +107,10 @@ class CredentialPlannerTest {
         }
 
         /**
-         * Lets the pods run for the given time.
+         * Lets the simulated operator pods run for the given time.
          *
-         * @param withoutGap whether every pod must always be able to answer an API server whose webhook configuration
-         *     is up to ten seconds old
+         * @param withoutGap whether to require that no webhook call would fail at any second, even if the API server
+         *     uses a webhook configuration that is ten seconds old
          */
         void pass(Duration time, boolean withoutGap) {
             for (int second = 0; second < time.toSeconds(); second++) {
@@ -131,10 +131,10 @@ class CredentialPlannerTest {
         }
     }
 
-    private static Credential credential(String pem, String dnsName, Instant now) {
+    private static WebhookCredential credential(String pem, String dnsName, Instant now) {
         ServerCertificate certificate = new ServerCertificate(
                 pem, "key", Set.of(dnsName), now.minus(Duration.ofHours(1)), now.plus(TIMING.lifetime()));
-        return new Credential(TokenKey.random(), Optional.of(certificate));
+        return new WebhookCredential(TokenKey.random(), Optional.of(certificate));
     }
 
     @Test
@@ -146,9 +146,9 @@ class CredentialPlannerTest {
             cluster.pass(Duration.ofMinutes(45), true);
 
             assertEquals(3, cluster.issued);
-            // The start takes two writes, each renewal takes eight, and each of the four new token periods takes one.
-            // Each new key may take one more write, because a pod with a slow clock writes its token for the previous
-            // period.
+            // The pods must not keep overwriting each other. Expected writes: 2 at the start, 8 for each of two
+            // certificate renewals, and 1 for each of four token changes. Each new key can cost one more write, because
+            // a pod with a slow clock writes the token of the previous period.
             assertTrue(cluster.writes <= 2 + 2 * 8 + 4 + cluster.issued, cluster.writes + " writes");
         });
     }
@@ -157,9 +157,9 @@ class CredentialPlannerTest {
     void an_emptied_secret_revokes_the_keys_without_a_gap() {
         Seeds.from(1, 100).forAll(seed -> {
             Cluster cluster = new Cluster(seed);
-            Credential old = cluster.secret.current().orElseThrow();
+            WebhookCredential old = cluster.secret.current().orElseThrow();
 
-            cluster.secret = Credentials.NONE;
+            cluster.secret = WebhookCredentials.NONE;
             cluster.pass(Duration.ofMinutes(3), true);
 
             WebhookRegistration stolen = new WebhookRegistration(
@@ -178,7 +178,7 @@ class CredentialPlannerTest {
             cluster.pass(Duration.ofMinutes(18).plusSeconds(cluster.random.nextInt(240)), false);
 
             cluster.configuration = BLANK;
-            cluster.secret = cluster.random.nextBoolean() ? Credentials.NONE : cluster.secret;
+            cluster.secret = cluster.random.nextBoolean() ? WebhookCredentials.NONE : cluster.secret;
 
             cluster.pass(Duration.ofSeconds(30), false);
             cluster.pass(Duration.ofMinutes(4), true);
@@ -189,7 +189,7 @@ class CredentialPlannerTest {
     @Test
     void a_certificate_that_expired_while_no_operator_ran_is_replaced_at_once() {
         Cluster cluster = new Cluster(1);
-        Credentials before = cluster.secret;
+        WebhookCredentials before = cluster.secret;
         cluster.now = cluster.now.plus(Duration.ofDays(400));
 
         cluster.pass(Duration.ofSeconds(30), false);
@@ -200,19 +200,19 @@ class CredentialPlannerTest {
 
     @Test
     void a_certificate_for_another_service_is_replaced_as_the_current_and_as_the_next_one() {
-        Credential foreign = credential("foreign", "other.home.svc", BEGIN);
-        Credentials waiting =
-                Credentials.of(credential("own", SETTINGS.dnsName(), BEGIN)).withNext(foreign);
+        WebhookCredential foreign = credential("foreign", "other.home.svc", BEGIN);
+        WebhookCredentials waiting = WebhookCredentials.of(credential("own", SETTINGS.dnsName(), BEGIN))
+                .withNext(foreign);
 
         assertEquals(
-                Optional.of(new Issue(Credentials.NONE)),
-                PLANNER.next(Credentials.of(foreign), Credentials.NONE, List.of(BLANK), BEGIN));
+                Optional.of(new Issue(WebhookCredentials.NONE)),
+                PLANNER.next(WebhookCredentials.of(foreign), WebhookCredentials.NONE, List.of(BLANK), BEGIN));
         assertEquals(Optional.of(new Issue(waiting)), PLANNER.next(waiting, waiting, List.of(BLANK), BEGIN));
     }
 
     @Test
     void a_new_bundle_keeps_the_token_that_a_pod_with_a_faster_clock_has_written() {
-        Credentials own = Credentials.of(credential("own", SETTINGS.dnsName(), BEGIN));
+        WebhookCredentials own = WebhookCredentials.of(credential("own", SETTINGS.dnsName(), BEGIN));
         String ahead =
                 own.current().orElseThrow().tokenKey().path(BEGIN.plus(TIMING.tokenPeriod()), TIMING.tokenPeriod());
 
@@ -223,7 +223,7 @@ class CredentialPlannerTest {
 
     @Test
     void a_renewal_does_not_go_on_while_the_configuration_cannot_be_written() {
-        Credentials waiting = Credentials.of(credential("old", SETTINGS.dnsName(), BEGIN))
+        WebhookCredentials waiting = WebhookCredentials.of(credential("old", SETTINGS.dnsName(), BEGIN))
                 .withNext(credential("new", SETTINGS.dnsName(), BEGIN));
         Instant later = BEGIN.plus(Duration.ofMinutes(20));
         String path = waiting.current().orElseThrow().tokenKey().path(later, TIMING.tokenPeriod());

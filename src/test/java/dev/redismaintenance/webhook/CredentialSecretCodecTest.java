@@ -12,11 +12,11 @@ import org.junit.jupiter.api.Test;
 class CredentialSecretCodecTest {
     private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
     private static final String LONGEST_NAME = "s".repeat(63) + "." + "n".repeat(63) + ".svc";
-    private static final Credentials RENEWING =
-            Credentials.of(issue()).withNext(issue()).registered(NOW);
+    private static final WebhookCredentials RENEWING =
+            WebhookCredentials.of(issue()).withNext(issue()).registered(NOW);
 
-    private static Credential issue() {
-        return new Credential(
+    private static WebhookCredential issue() {
+        return new WebhookCredential(
                 TokenKey.random(), Optional.of(CertificateIssuer.issue(LONGEST_NAME, NOW, Duration.ofDays(365))));
     }
 
@@ -25,7 +25,7 @@ class CredentialSecretCodecTest {
         Map<String, String> data =
                 CredentialSecretCodec.write(Map.of("other", "eA==", "previous.crt", "eA=="), RENEWING);
 
-        assertEquals(RENEWING, CredentialSecretCodec.read(data, Credentials.NONE));
+        assertEquals(RENEWING, CredentialSecretCodec.read(data, WebhookCredentials.NONE));
         assertEquals("eA==", data.get("other"));
         assertFalse(data.containsKey("previous.crt"));
     }
@@ -38,12 +38,14 @@ class CredentialSecretCodecTest {
         data.put("registered-at", CredentialSecretCodec.encode("yesterday"));
 
         TokenKey key = RENEWING.current().orElseThrow().tokenKey();
-        assertEquals(Credentials.of(new Credential(key, Optional.empty())), CredentialSecretCodec.read(data, RENEWING));
+        assertEquals(
+                WebhookCredentials.of(new WebhookCredential(key, Optional.empty())),
+                CredentialSecretCodec.read(data, RENEWING));
     }
 
     @Test
     void no_text_holds_a_key_or_a_token() {
-        Credential current = RENEWING.current().orElseThrow();
+        WebhookCredential current = RENEWING.current().orElseThrow();
         String path = current.tokenKey().path(NOW, Duration.ofMinutes(10));
 
         assertFalse(RENEWING.toString().contains("PRIVATE")

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.redismaintenance.operator.drains.Workload;
+import dev.redismaintenance.operator.drains.FailClosedWorkload;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -15,8 +15,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class FailClosedEntriesTest {
-    private static final Set<Workload> TWO =
-            Set.of(new Workload("ns", "lone.pod", false), new Workload("ns", "cache", true));
+    private static final Set<FailClosedWorkload> TWO =
+            Set.of(new FailClosedWorkload("ns", "lone.pod", false), new FailClosedWorkload("ns", "cache", true));
 
     static Optional<JsonNode> first(String failurePolicy, int conditions) {
         ObjectNode entry =
@@ -60,8 +60,8 @@ class FailClosedEntriesTest {
 
     @Test
     void very_many_workloads_are_spread_over_entries_with_different_names() {
-        Set<Workload> many = IntStream.range(0, 5000)
-                .mapToObj(i -> new Workload("team-" + i, "cache-" + i, i % 2 == 0))
+        Set<FailClosedWorkload> many = IntStream.range(0, 5000)
+                .mapToObj(i -> new FailClosedWorkload("team-" + i, "cache-" + i, i % 2 == 0))
                 .collect(Collectors.toSet());
 
         ArrayNode entries = FailClosedEntries.write(first("Ignore", 2), many);

@@ -25,9 +25,9 @@ import dev.redismaintenance.kubernetes.watch.InformerState;
 import dev.redismaintenance.kubernetes.watch.Informers;
 import dev.redismaintenance.metrics.Outcome;
 import dev.redismaintenance.operator.drains.FailClosedMode;
+import dev.redismaintenance.operator.drains.FailClosedWorkload;
 import dev.redismaintenance.operator.drains.FailClosedWorkloadFinder;
 import dev.redismaintenance.operator.drains.FailClosedWorkloads;
-import dev.redismaintenance.operator.drains.Workload;
 import dev.redismaintenance.operator.resource.AutomaticMaintenance;
 import dev.redismaintenance.operator.support.Ground;
 import dev.redismaintenance.operator.support.WriteCounter;
@@ -65,8 +65,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests the second webhook configuration, which fails closed, on a real API server with the chart's permissions and
- * policies. The pods run no server.
+ * Tests the operator's second webhook configuration, which makes the API server refuse to stop held pods when the
+ * webhook does not answer. The API server is real and has the chart's permissions and policies. No Redis runs.
  */
 class FailClosedIT {
     private static final Timing QUICK =
@@ -78,9 +78,9 @@ class FailClosedIT {
     private final WriteCounter requests = new WriteCounter();
     private final KubernetesClient counted = requests.client(ground.api.config());
     private final List<Informers> caches = new ArrayList<>();
-    private final Workload cache = new Workload(ground.namespace, "cache", true);
-    private final Workload queue = new Workload(ground.namespace, "queue", true);
-    private final Workload lone = new Workload(ground.namespace, "lone.pod", false);
+    private final FailClosedWorkload cache = new FailClosedWorkload(ground.namespace, "cache", true);
+    private final FailClosedWorkload queue = new FailClosedWorkload(ground.namespace, "queue", true);
+    private final FailClosedWorkload lone = new FailClosedWorkload(ground.namespace, "lone.pod", false);
     private final ConditionFactory patiently = Awaitility.await().atMost(Duration.ofSeconds(60));
 
     @BeforeEach
@@ -157,13 +157,13 @@ class FailClosedIT {
         return "{\"metadata\": {\"annotations\": {\"%s\": \"%s\"}}}".formatted(key, value);
     }
 
-    private Set<Workload> selected() {
+    private Set<FailClosedWorkload> selected() {
         return FailClosedEntries.read(ground.client
                 .getKubernetesSerialization()
                 .convertValue(installed.second().get().getWebhooks(), JsonNode.class));
     }
 
-    private void awaitSelected(Workload... workloads) {
+    private void awaitSelected(FailClosedWorkload... workloads) {
         patiently.untilAsserted(() -> assertEquals(Set.of(workloads), selected()));
     }
 
@@ -219,8 +219,8 @@ class FailClosedIT {
     @Test
     void a_hold_is_entered_without_waiting_for_the_next_check() throws InterruptedException {
         FailClosedWorkloadFinder source = source(FailClosedMode.Held);
-        // The API server needs a moment to notice the new permissions. A pod with short intervals waits for that first,
-        // because the pod with the one-hour interval tries only once.
+        // The API server needs a moment to apply the new permissions. A webhook that retries quickly waits for that
+        // first, because the webhook under test would retry only after an hour.
         installed.stop(start(source, QUICK));
         start(source, new Timing(Duration.ofHours(1), QUICK.settle(), QUICK.tokenPeriod(), QUICK.lifetime()));
 
@@ -244,8 +244,8 @@ class FailClosedIT {
         maintenance.getSpec().setPodName("cache-1");
         NodeMaintenance created = ground.client.resource(maintenance).create();
 
-        // The cache does not contain the maintenance yet. Only the operator's direct read from the API server keeps the
-        // StatefulSet in the fail-closed configuration.
+        // The operator's informer has not seen the new NodeMaintenance yet. The operator must ask the API server
+        // directly, or it would drop the StatefulSet from the fail-closed webhook in the middle of its update.
         pod("cache-1").delete();
         pod("queue-0").delete();
         awaitSelected(cache);
@@ -271,8 +271,9 @@ class FailClosedIT {
     @Test
     void a_pod_whose_caches_lag_removes_only_what_the_api_server_confirms() throws InterruptedException {
         askToLeave("cache-0");
-        Workload web = new Workload(ground.namespace, "cache-web", true);
-        Set<Workload> present = Set.of(cache, queue, lone, web, new Workload("not-served", "cache", true));
+        FailClosedWorkload web = new FailClosedWorkload(ground.namespace, "cache-web", true);
+        Set<FailClosedWorkload> present =
+                Set.of(cache, queue, lone, web, new FailClosedWorkload("not-served", "cache", true));
         try (EmbeddedApiServer earlier = EmbeddedApiServer.start();
                 KubernetesClient lagging = earlier.client()) {
             InformerPodsAndWorkers empty = new InformerPodsAndWorkers(informers(lagging));
@@ -342,8 +343,8 @@ class FailClosedIT {
 
     @Test
     void the_api_server_accepts_and_evaluates_the_entries_for_thousands_of_workloads() {
-        Set<Workload> many = IntStream.range(0, 3000)
-                .mapToObj(i -> new Workload(ground.namespace, "a-cache-" + i, true))
+        Set<FailClosedWorkload> many = IntStream.range(0, 3000)
+                .mapToObj(i -> new FailClosedWorkload(ground.namespace, "a-cache-" + i, true))
                 .collect(Collectors.toCollection(HashSet::new));
         many.add(queue);
         Webhook webhook = start(new Fixed(many), QUICK);
@@ -386,9 +387,9 @@ class FailClosedIT {
         assertEquals(Collections.nCopies(2 * evictions, Outcome.Refused), installed.answers);
     }
 
-    private record Fixed(Set<Workload> urgent) implements FailClosedWorkloads {
+    private record Fixed(Set<FailClosedWorkload> urgent) implements FailClosedWorkloads {
         @Override
-        public Set<Workload> next(Set<Workload> present) {
+        public Set<FailClosedWorkload> next(Set<FailClosedWorkload> present) {
             return urgent;
         }
     }

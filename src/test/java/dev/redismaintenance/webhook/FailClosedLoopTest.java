@@ -5,16 +5,16 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import dev.redismaintenance.operator.drains.FailClosedWorkload;
 import dev.redismaintenance.operator.drains.FailClosedWorkloads;
-import dev.redismaintenance.operator.drains.Workload;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
 class FailClosedLoopTest {
-    private static final Workload CACHE = new Workload("ns", "cache", true);
-    private static final Workload QUEUE = new Workload("ns", "queue", true);
+    private static final FailClosedWorkload CACHE = new FailClosedWorkload("ns", "cache", true);
+    private static final FailClosedWorkload QUEUE = new FailClosedWorkload("ns", "queue", true);
 
     private final Configuration configuration = new Configuration();
 
@@ -42,14 +42,15 @@ class FailClosedLoopTest {
             return true;
         }
 
-        void store(Set<Workload> workloads) {
+        void store(Set<FailClosedWorkload> workloads) {
             write(new Stored(String.valueOf(version), entries, first), FailClosedEntries.write(first, workloads));
         }
     }
 
-    private record Workloads(Set<Workload> urgent, UnaryOperator<Set<Workload>> change) implements FailClosedWorkloads {
+    private record Workloads(Set<FailClosedWorkload> urgent, UnaryOperator<Set<FailClosedWorkload>> change)
+            implements FailClosedWorkloads {
         @Override
-        public Set<Workload> next(Set<Workload> present) {
+        public Set<FailClosedWorkload> next(Set<FailClosedWorkload> present) {
             return change.apply(present);
         }
     }
@@ -69,7 +70,7 @@ class FailClosedLoopTest {
     @Test
     void a_removal_keeps_what_another_pod_has_added_meanwhile() throws WebhookProblem {
         configuration.store(Set.of(QUEUE));
-        UnaryOperator<Set<Workload>> queueIsAtRest = present -> {
+        UnaryOperator<Set<FailClosedWorkload>> queueIsAtRest = present -> {
             if (present.contains(CACHE)) {
                 return Set.of(CACHE);
             }

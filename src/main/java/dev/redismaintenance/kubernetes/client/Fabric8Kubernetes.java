@@ -16,7 +16,7 @@ import dev.redismaintenance.cluster.text.TimeText;
 import dev.redismaintenance.cluster.view.Loan;
 import dev.redismaintenance.cluster.view.Placement;
 import dev.redismaintenance.cluster.view.SnapshotRequestList;
-import dev.redismaintenance.cluster.view.RepairRecord;
+import dev.redismaintenance.cluster.view.PlacementRepairProgress;
 import dev.redismaintenance.kubernetes.ApiCalls;
 import dev.redismaintenance.kubernetes.ApiWrites;
 import dev.redismaintenance.kubernetes.ExtraMetadata;
@@ -28,7 +28,7 @@ import dev.redismaintenance.kubernetes.PagedList;
 import dev.redismaintenance.kubernetes.PlannedWrite;
 import dev.redismaintenance.kubernetes.PodFailureHints;
 import dev.redismaintenance.kubernetes.PodQuery;
-import dev.redismaintenance.kubernetes.Quota;
+import dev.redismaintenance.kubernetes.ResourceQuotaLimit;
 import dev.redismaintenance.kubernetes.PlacementRepairRequest;
 import dev.redismaintenance.kubernetes.StoredProtectedCluster;
 import dev.redismaintenance.kubernetes.node.NodeReader;
@@ -547,8 +547,8 @@ public final class Fabric8Kubernetes extends Fabric8Machines implements Kubernet
     }
 
     @Override
-    public void recordRepair(String namespace, StoredProtectedCluster report, RepairRecord record) throws KubernetesException {
-        String text = record.equals(RepairRecord.NONE) ? null : RepairRecordText.write(record);
+    public void recordRepair(String namespace, StoredProtectedCluster report, PlacementRepairProgress record) throws KubernetesException {
+        String text = record.equals(PlacementRepairProgress.NONE) ? null : RepairRecordText.write(record);
         writes.patch(new ProtectedCluster(), ApiCalls.named(namespace, report.name()).withResourceVersion(report.version())
                 .withAnnotations(Collections.singletonMap(RepairRecordText.ANNOTATION, text)));
     }
@@ -616,7 +616,7 @@ public final class Fabric8Kubernetes extends Fabric8Machines implements Kubernet
     }
 
     @Override
-    public List<Quota> quotas(String namespace) throws KubernetesException {
+    public List<ResourceQuotaLimit> quotas(String namespace) throws KubernetesException {
         return PagedList.list("resourcequotas", client.resourceQuotas().inNamespace(namespace), q -> Optional.of(QuotaReader.read(q)))
                 .stream().flatMap(List::stream).toList();
     }

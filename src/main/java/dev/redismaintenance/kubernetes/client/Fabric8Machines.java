@@ -226,7 +226,7 @@ class Fabric8Machines implements Machines {
     public List<DisruptionBudget> budgets(String namespace) throws KubernetesException {
         Map<String, Map<String, String>> labels = informers.map(all -> all.pods().labels(namespace)).orElse(Map.of());
         return PagedList.list("poddisruptionbudgets", client.policy().v1().podDisruptionBudget().inNamespace(namespace),
-                budget -> BudgetReader.read(budget, labels));
+                budget -> PodDisruptionBudgetParser.read(budget, labels));
     }
 
     @Override

@@ -15,7 +15,7 @@ import dev.redismaintenance.kubernetes.WebhookScope;
 import dev.redismaintenance.kubernetes.node.NodeReader;
 import dev.redismaintenance.kubernetes.pod.EvictionClient;
 import dev.redismaintenance.kubernetes.watch.Informers;
-import dev.redismaintenance.kubernetes.watch.OptIns;
+import dev.redismaintenance.kubernetes.watch.OptInResolver;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.util.List;
 import java.util.Map;
@@ -47,7 +47,7 @@ public final class Fabric8ProtectedClusterApi implements ProtectedClusterApi {
 
     @Override
     public Set<String> namespaces() {
-        OptIns optIns = informers.optIns();
+        OptInResolver optIns = informers.optIns();
         return Stream.of(
                         optIns.optedInPods().keySet(),
                         optIns.optedInStatefulSets().keySet(),
@@ -77,8 +77,8 @@ public final class Fabric8ProtectedClusterApi implements ProtectedClusterApi {
     }
 
     /**
-     * Adds the cordon of the pod's worker to the pod's facts. A cordon can change the result of the cluster's check, so
-     * it has to look like a change of the pod.
+     * Records in the pod's facts whether its worker is cordoned. A changed pod triggers a new check of its Redis
+     * cluster, and a cordon has to trigger that check too, because it can change the result.
      */
     private PodFacts withCordon(PodFacts pod) {
         return pod.kubernetesNode()

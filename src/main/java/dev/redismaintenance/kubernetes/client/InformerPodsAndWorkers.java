@@ -13,7 +13,7 @@ import dev.redismaintenance.kubernetes.node.NodeReader;
 import dev.redismaintenance.kubernetes.node.RemovalTaints;
 import dev.redismaintenance.kubernetes.pod.StatefulSetFacts;
 import dev.redismaintenance.kubernetes.watch.Informers;
-import dev.redismaintenance.kubernetes.watch.OptIns;
+import dev.redismaintenance.kubernetes.watch.OptInResolver;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.util.HashMap;
@@ -112,8 +112,9 @@ public record InformerPodsAndWorkers(Informers informers, Set<String> removalTai
     }
 
     /**
-     * Looks the StatefulSet up by name, and falls back on an inherited opt-in. A recreated StatefulSet can adopt a pod
-     * and delete it within milliseconds, so the caches may still lack the pod's owner reference or the new StatefulSet.
+     * Finds the pod's StatefulSet by the pod's name if the pod has no owner reference. If the StatefulSet is not
+     * cached, the pod is expected to return if a deleted StatefulSet of that name had opted in. Both cases occur
+     * because a recreated StatefulSet can adopt a pod and delete it within milliseconds, before the caches are updated.
      */
     @Override
     public boolean isKept(String namespace, PodFacts pod) {
@@ -130,7 +131,7 @@ public record InformerPodsAndWorkers(Informers informers, Set<String> removalTai
                 || statefulSet(namespace, pod)
                         .filter(set -> set.keeps(pod.name()) && !set.deleted())
                         .isPresent();
-        OptIns optIns = informers.optIns();
+        OptInResolver optIns = informers.optIns();
         // A namespace's annotation also covers Sentinel and standalone servers, which have nothing to hand over. They
         // are recognised by having no ProtectedCluster.
         boolean ofCluster =

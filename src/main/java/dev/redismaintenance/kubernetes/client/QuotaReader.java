@@ -1,6 +1,6 @@
 package dev.redismaintenance.kubernetes.client;
 
-import dev.redismaintenance.kubernetes.Quota;
+import dev.redismaintenance.kubernetes.ResourceQuotaLimit;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.ResourceQuota;
 import io.fabric8.kubernetes.api.model.ResourceQuotaStatus;
@@ -17,7 +17,7 @@ final class QuotaReader {
      * Returns no limits for a quota with scopes, because scopes select only pods and volume claims, which the operator
      * does not create.
      */
-    static List<Quota> read(ResourceQuota quota) {
+    static List<ResourceQuotaLimit> read(ResourceQuota quota) {
         ResourceQuotaStatus status = quota.getStatus();
         boolean scoped = quota.getSpec() != null
                 && (!quota.getSpec().getScopes().isEmpty() || quota.getSpec().getScopeSelector() != null);
@@ -26,7 +26,7 @@ final class QuotaReader {
         }
         return status.getHard().entrySet().stream()
                 .filter(limit -> status.getUsed().containsKey(limit.getKey()))
-                .map(limit -> new Quota(
+                .map(limit -> new ResourceQuotaLimit(
                         quota.getMetadata().getName(),
                         limit.getKey(),
                         number(status.getUsed().get(limit.getKey())),

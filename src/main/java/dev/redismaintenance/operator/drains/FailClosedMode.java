@@ -37,23 +37,23 @@ public enum FailClosedMode {
      * @param present the workloads that fail closed now. They show which workload a pod belongs to while that pod does
      *     not exist
      */
-    Set<Workload> select(Namespace namespace, Set<Workload> present) {
-        Stream<Workload> selected = switch (this) {
+    Set<FailClosedWorkload> select(Namespace namespace, Set<FailClosedWorkload> present) {
+        Stream<FailClosedWorkload> selected = switch (this) {
             case Held ->
                 Stream.concat(
                         namespace.pods().stream()
                                 .filter(pod -> pod.leave().request().isPresent()
                                         || pod.mark().isPresent()
                                         || namespace.maintained().contains(pod.name()))
-                                .map(pod -> Workload.of(namespace.name(), pod)),
+                                .map(pod -> FailClosedWorkload.of(namespace.name(), pod)),
                         present.stream()
                                 .filter(workload -> workload.namespace().equals(namespace.name()))
                                 .filter(workload ->
                                         namespace.maintained().stream().anyMatch(workload::has)));
             case Protected ->
                 Stream.concat(
-                        namespace.pods().stream().map(pod -> Workload.of(namespace.name(), pod)),
-                        namespace.sets().stream().map(set -> new Workload(namespace.name(), set, true)));
+                        namespace.pods().stream().map(pod -> FailClosedWorkload.of(namespace.name(), pod)),
+                        namespace.sets().stream().map(set -> new FailClosedWorkload(namespace.name(), set, true)));
             case Never -> Stream.empty();
         };
         return selected.collect(Collectors.toSet());

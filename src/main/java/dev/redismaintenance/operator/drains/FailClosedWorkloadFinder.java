@@ -31,7 +31,7 @@ public record FailClosedWorkloadFinder(
     private static final Logger LOG = LoggerFactory.getLogger(FailClosedWorkloadFinder.class);
 
     @Override
-    public Set<Workload> urgent() {
+    public Set<FailClosedWorkload> urgent() {
         return withHeldPods().stream()
                 .map(name -> new FailClosedMode.Namespace(name, optedIn(name), Set.of(), Set.of()))
                 .flatMap(namespace -> mode.select(namespace, Set.of()).stream())
@@ -39,9 +39,9 @@ public record FailClosedWorkloadFinder(
     }
 
     @Override
-    public Set<Workload> next(Set<Workload> present) {
-        Map<String, Set<Workload>> before =
-                present.stream().collect(Collectors.groupingBy(Workload::namespace, Collectors.toSet()));
+    public Set<FailClosedWorkload> next(Set<FailClosedWorkload> present) {
+        Map<String, Set<FailClosedWorkload>> before =
+                present.stream().collect(Collectors.groupingBy(FailClosedWorkload::namespace, Collectors.toSet()));
         Map<String, Set<String>> sets = mode == FailClosedMode.Protected ? cache.optedInStatefulSets() : Map.of();
         Set<String> namespaces = new HashSet<>(before.keySet());
         namespaces.addAll(sets.keySet());
@@ -60,13 +60,13 @@ public record FailClosedWorkloadFinder(
         return namespaces;
     }
 
-    private Set<Workload> next(String namespace, Set<String> sets, Set<Workload> present) {
+    private Set<FailClosedWorkload> next(String namespace, Set<String> sets, Set<FailClosedWorkload> present) {
         if (!cache.knows(namespace)) {
             return present;
         }
         try {
             Set<String> maintained = mode == FailClosedMode.Held ? cachedMaintained(namespace, present) : Set.of();
-            Set<Workload> next = new HashSet<>(mode.select(
+            Set<FailClosedWorkload> next = new HashSet<>(mode.select(
                     new FailClosedMode.Namespace(namespace, optedIn(namespace), sets, maintained), present));
             if (!next.containsAll(present)) {
                 mode.select(read(namespace, present), present).stream()
@@ -81,10 +81,12 @@ public record FailClosedWorkloadFinder(
     }
 
     /**
-     * Reads the namespace from the API server, the pods before the maintenances. A recorded request disappears with its
-     * pod while the maintenance goes on, so the other order could miss both.
+     * Reads from the API server which pods of the namespace are about to stop or are in maintenance. The pods must be
+     * read first. In the other order, a maintenance could be created and its pod be deleted between the two reads, and
+     * neither read would show that the workload needs protection.
      */
-    private FailClosedMode.Namespace read(String namespace, Set<Workload> present) throws KubernetesException {
+    private FailClosedMode.Namespace read(String namespace, Set<FailClosedWorkload> present)
+            throws KubernetesException {
         Set<String> sets = fresh.statefulSets(namespace);
         List<PodFacts> pods = fresh.pods(namespace, sets);
         List<MaintenanceRequest> running = running(fresh.maintenances(namespace), present);
@@ -95,7 +97,7 @@ public record FailClosedWorkloadFinder(
         return new FailClosedMode.Namespace(namespace, pods, sets, maintained(running, snapshots));
     }
 
-    private Set<String> cachedMaintained(String namespace, Set<Workload> present) throws KubernetesException {
+    private Set<String> cachedMaintained(String namespace, Set<FailClosedWorkload> present) throws KubernetesException {
         List<MaintenanceRequest> running = running(kubernetes.maintenances(namespace), present);
         Set<String> names = snapshotNames(running);
         List<Snapshot> snapshots = names.isEmpty()
@@ -113,11 +115,12 @@ public record FailClosedWorkloadFinder(
     }
 
     /**
-     * Returns the maintenances of pods that have begun and not ended. A maintenance that has not begun is included only
-     * if its workload already fails closed. The workload then stays protected when the pod disappears together with its
-     * recorded request.
+     * Returns the running maintenances of pods. Their workloads fail closed: the pods cannot be stopped while the
+     * webhook is down. A maintenance that has yet to begin is included if its workload already fails closed, so that
+     * the protection does not end early when its pod is deleted.
      */
-    private static List<MaintenanceRequest> running(List<NodeMaintenance> maintenances, Set<Workload> present) {
+    private static List<MaintenanceRequest> running(
+            List<NodeMaintenance> maintenances, Set<FailClosedWorkload> present) {
         return MaintenanceRequest.of(maintenances).stream()
                 .filter(m -> m.pod() != null && m.stage() != MaintenanceStage.ENDED)
                 .filter(m ->

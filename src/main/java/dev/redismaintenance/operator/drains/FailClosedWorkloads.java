@@ -9,12 +9,12 @@ public interface FailClosedWorkloads {
     /** Stands for {@link FailClosedMode#Never}. */
     FailClosedWorkloads NONE = new FailClosedWorkloads() {
         @Override
-        public Set<Workload> urgent() {
+        public Set<FailClosedWorkload> urgent() {
             return Set.of();
         }
 
         @Override
-        public Set<Workload> next(Set<Workload> present) {
+        public Set<FailClosedWorkload> next(Set<FailClosedWorkload> present) {
             return Set.of();
         }
     };
@@ -23,11 +23,11 @@ public interface FailClosedWorkloads {
      * Returns the workloads with a pod that was asked to stop or is in maintenance. The method reads only caches, so it
      * may be called often.
      */
-    Set<Workload> urgent();
+    Set<FailClosedWorkload> urgent();
 
     /**
-     * Returns all workloads that have to fail closed. A workload in {@code present} is dropped only after a read from
-     * the API server has confirmed that it no longer has to.
+     * Returns all workloads whose pods must not be stopped while the webhook is down. A workload from the last result,
+     * {@code present}, is dropped only after a read from the API server has confirmed that it no longer needs this.
      */
-    Set<Workload> next(Set<Workload> present);
+    Set<FailClosedWorkload> next(Set<FailClosedWorkload> present);
 }

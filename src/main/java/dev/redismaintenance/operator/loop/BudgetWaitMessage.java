@@ -45,9 +45,11 @@ record BudgetWaitMessage(Kubernetes kubernetes) {
             Optional<DrainForecast> held = refused.isEmpty()
                     ? Optional.empty()
                     : new DisruptionBudgetReader(kubernetes, r.namespace().name(), !noWebhook).of(name, refused);
-            // A worker that is ready keeps saying so. A refusal keeps its own next step, which the budget does not replace.
+            // A worker that is ready keeps saying so. A refusal keeps its own next step, which the budget does not
+            // replace.
             String ready = decision instanceof Decision.Done ? decision.message() + "; " : "";
-            return held.map(why -> decision.saying(ready + "the drain waits, because " + why.message())).orElse(decision);
+            return held.map(why -> decision.saying(ready + "the drain waits, because " + why.message()))
+                    .orElse(decision);
         } catch (KubernetesException e) {
             LOG.debug("the budgets of worker {} are not known: {}", name, e.getMessage());
             return decision;

@@ -56,9 +56,9 @@ public final class MaintenanceLoop {
     private final CredentialRefresher passwords;
     private final DrainPreview preview;
     private final WebhookShardObserver shards;
-    private final ReleaseCheck releases;
+    private final DrainablePodVerifier releases;
     private final ErrorReporter errors;
-    private final LoopListener listener;
+    private final ReconciliationListener listener;
     private final Clock clock;
     private final Pace pace;
     private volatile boolean stopping;
@@ -68,7 +68,7 @@ public final class MaintenanceLoop {
      * @param labour   runs work on slots, which takes as long as there is data
      */
     public MaintenanceLoop(Kubernetes kubernetes, Servers servers, SlotWork slotWork, Executor executor, Executor labour,
-            LoopListener listener, Clock clock, Pace pace, OperatorSettings settings, NamespaceLease.Candidate process) {
+            ReconciliationListener listener, Clock clock, Pace pace, OperatorSettings settings, NamespaceLease.Candidate process) {
         this.kubernetes = kubernetes;
         this.listener = listener;
         this.clock = clock;
@@ -90,7 +90,7 @@ public final class MaintenanceLoop {
         this.preview = new DrainPreview(new DrainPreviewObserver.Sources(kubernetes, servers, discovery, counts, settings.evictions()), emptyMemory,
                 clock);
         this.errors = new ErrorReporter(kubernetes, clock, () -> stopping);
-        SubscriberCloser subscribers = new SubscriberCloser(kubernetes, servers);
+        ShardSubscriberDisconnector subscribers = new ShardSubscriberDisconnector(kubernetes, servers);
         PlacementRepairReconciler repairs = new PlacementRepairReconciler(new PlacementRepairObserver(kubernetes, discovery),
                 new PlacementRepairStepRunner(kubernetes, servers, subscribers, listener), pace);
         PodPlanExecutor pods = new PodPlanExecutor(kubernetes, runner, new StaleClientFinder(kubernetes, servers, clock, settings.waitForClients()),
@@ -106,7 +106,7 @@ public final class MaintenanceLoop {
         this.shards = new WebhookShardObserver(kubernetes,
                 () -> new PodReleaseObserver(kubernetes, Observer.ofRelease(kubernetes, servers, emptyMemory.get(), discovery), classifier),
                 questions, clock);
-        this.releases = new ReleaseCheck(kubernetes, shards, clock);
+        this.releases = new DrainablePodVerifier(kubernetes, shards, clock);
         this.reports = new ClusterReportLoop(kubernetes, new ClusterOverview(kubernetes, servers, questions), clock);
     }
 
@@ -226,7 +226,7 @@ public final class MaintenanceLoop {
         return shards;
     }
 
-    public ReleaseCheck releases() {
+    public DrainablePodVerifier releases() {
         return releases;
     }
 

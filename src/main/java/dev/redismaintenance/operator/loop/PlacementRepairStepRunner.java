@@ -31,7 +31,10 @@ import org.slf4j.LoggerFactory;
 
 /** Takes one step of a repair: it takes the Lease, stores the record, sends the command, and publishes an event. */
 record PlacementRepairStepRunner(
-        Kubernetes kubernetes, Servers servers, SubscriberCloser subscribers, LoopListener listener) {
+        Kubernetes kubernetes,
+        Servers servers,
+        ShardSubscriberDisconnector subscribers,
+        ReconciliationListener listener) {
     private static final Logger LOG = LoggerFactory.getLogger(PlacementRepairStepRunner.class);
 
     /** Returns false if another process has the Lease, if the cache is outdated, or if a server has refused the step. */
@@ -147,12 +150,12 @@ record PlacementRepairStepRunner(
             ClusterMemory cluster) {
         Map<NodeId, ShardSubscribers> noted = cluster.repair().subscribers();
         RepairSituation s = seen.situation();
-        Set<NodeId> changed = SubscriberCloser.changed(noted, s.view());
+        Set<NodeId> changed = ShardSubscriberDisconnector.changed(noted, s.view());
         List<String> closed = subscribers.renew(noted, changed, s.view(), seen.endpoints());
         noted.keySet()
                 .removeIf(node -> changed.contains(node) || !cluster.repair().hasJustStepped(s.now()));
         if (!closed.isEmpty()) {
-            publish(namespace.name(), request, SubscriberCloser.event(closed, s.now()));
+            publish(namespace.name(), request, ShardSubscriberDisconnector.event(closed, s.now()));
         }
     }
 

@@ -17,11 +17,11 @@ import dev.redismaintenance.plan.Step;
 import dev.redismaintenance.plan.member.Reunion;
 import dev.redismaintenance.plan.pod.EnterPlanner;
 import dev.redismaintenance.plan.pod.FailoverPacing;
+import dev.redismaintenance.plan.pod.FullSyncLoop;
 import dev.redismaintenance.plan.pod.LeavePlanner;
 import dev.redismaintenance.plan.pod.LegacySettingsRestorer;
 import dev.redismaintenance.plan.pod.MovedPodPlanner;
 import dev.redismaintenance.plan.pod.ReadyConditionGuard;
-import dev.redismaintenance.plan.pod.RepeatedCopies;
 import dev.redismaintenance.plan.pod.SnapshotPlanner;
 import dev.redismaintenance.plan.pod.UnplannedPromotion;
 import dev.redismaintenance.plan.rehearsal.Rehearsal;
@@ -117,7 +117,7 @@ final class PodDecider {
         Decision decided = seen.wanted()
                 .map(w -> SnapshotPlanner.decide(planned, situation, request, w, seen.blocked()))
                 .orElse(planned);
-        Decision explained = RepeatedCopies.explain(
+        Decision explained = FullSyncLoop.explain(
                 decided,
                 situation,
                 asked.isStalledBy(Reason.CopyRestarts),
@@ -130,8 +130,9 @@ final class PodDecider {
     }
 
     /**
-     * Keeps a dry run from reporting {@code Ready} when another NodeMaintenance has the pod in maintenance. The dry run
-     * does not keep the pod there after the other maintenance ends, so it must not say that the worker may go down.
+     * Keeps a dry run from reporting {@code Ready=True} only because another NodeMaintenance has already taken the pod
+     * out of service. A user would then shut the worker down, although the pod serves again as soon as that other
+     * maintenance ends.
      */
     private Decision withoutRelease(Decision rehearsed) {
         boolean watches = situation

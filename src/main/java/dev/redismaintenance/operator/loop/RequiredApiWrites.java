@@ -3,7 +3,7 @@ package dev.redismaintenance.operator.loop;
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.cluster.pod.Mark;
 import dev.redismaintenance.kubernetes.PlannedWrite;
-import dev.redismaintenance.kubernetes.Quota;
+import dev.redismaintenance.kubernetes.ResourceQuotaLimit;
 import dev.redismaintenance.kubernetes.WriteRefusalReason;
 import dev.redismaintenance.operator.observe.Observation;
 import dev.redismaintenance.operator.observe.WorkerObservation;
@@ -59,8 +59,8 @@ record RequiredApiWrites(List<PlannedWrite> writes, long snapshots, long mainten
             writes.addAll(writesToEnter(situation, look.asked().toPlan(now)));
             writes.add(
                     new PlannedWrite.CreateMaintenance(Children.make(resource, pod, moving.contains(pod), seen.all())));
-            // A pod that moves to another worker needs no room of its own in a quota, because its maintenance ends
-            // before the next maintenance begins.
+            // Count the objects that need room in a ResourceQuota at the same time. A pod that is first moved to
+            // another worker adds none, because its NodeMaintenance ends before the next one is created.
             if (!moving.contains(pod)) {
                 maintenances++;
                 snapshots +=
@@ -81,7 +81,10 @@ record RequiredApiWrites(List<PlannedWrite> writes, long snapshots, long mainten
         return new RequiredApiWrites(writes, snapshots, maintenances);
     }
 
-    /** Only a dry run has to test the write of the Lease. A real run takes the Lease before its first change anyway. */
+    /**
+     * Returns the write of the Lease that locks the namespace, but only for a dry run. A real maintenance takes that
+     * Lease before it changes anything, so it notices a missing permission in time anyway.
+     */
     private static List<PlannedWrite> lease(NodeMaintenance resource) {
         return MaintenanceIntent.dryRun(resource)
                 ? List.of(new PlannedWrite.TakeLease(NamespaceLease.NAME))
@@ -122,7 +125,7 @@ record RequiredApiWrites(List<PlannedWrite> writes, long snapshots, long mainten
     }
 
     /** Returns the message about the first quota that has too little room. */
-    Optional<String> exceeded(List<Quota> quotas) {
+    Optional<String> exceeded(List<ResourceQuotaLimit> quotas) {
         return quotas.stream()
                 .filter(quota -> count(quota) > 0 && count(quota) > quota.limit() - quota.used())
                 .findFirst()
@@ -134,7 +137,7 @@ record RequiredApiWrites(List<PlannedWrite> writes, long snapshots, long mainten
                         + WriteRefusalReason.QUOTA.advice());
     }
 
-    private long count(Quota quota) {
+    private long count(ResourceQuotaLimit quota) {
         if (SNAPSHOT_KEYS.contains(quota.resource())) {
             return snapshots;
         }

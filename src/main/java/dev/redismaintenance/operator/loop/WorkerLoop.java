@@ -32,7 +32,7 @@ record WorkerLoop(
         WorkerObserver observer,
         WorkerStepRunner runner,
         LeaseGuard leases,
-        LoopListener listener,
+        ReconciliationListener listener,
         Pace pace,
         OperatorSettings settings) {
 

@@ -33,7 +33,7 @@ import java.util.stream.Stream;
 
 /** Stores the progress of a worker's maintenance, and publishes its status. */
 record WorkerStatusReporter(
-        Kubernetes kubernetes, WorkerStepRunner runner, LeaseGuard leases, LoopListener listener, Pace pace) {
+        Kubernetes kubernetes, WorkerStepRunner runner, LeaseGuard leases, ReconciliationListener listener, Pace pace) {
 
     /**
      * The longest time that the worker's status waits for the status of one of its pods. Without a limit, the worker
@@ -85,8 +85,8 @@ record WorkerStatusReporter(
             runner.noteDeclined(resource);
             listener.gone(r.namespace().name(), r.name());
         }
-        // Count the wait from the latest eviction too, so that the next pass comes soon. An evicted pod is usually
-        // ready again quickly.
+        // The longer a maintenance has waited, the less often it is reconciled. Restart that time at each eviction,
+        // because an evicted pod is usually ready again soon.
         Duration waited = Stream.concat(
                         Stream.of(WorkerObserver.sinceLastPod(seen.children(), r.now())),
                         s.evicting().asked().stream().map(EvictionRecord::age))

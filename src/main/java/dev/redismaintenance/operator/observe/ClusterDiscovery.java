@@ -12,9 +12,9 @@ import dev.redismaintenance.operator.connect.Connections;
 import dev.redismaintenance.operator.connect.InvalidConnection;
 import dev.redismaintenance.operator.connect.LoginStrategy;
 import dev.redismaintenance.operator.connect.PasswordFinder;
+import dev.redismaintenance.operator.connect.PerPodConnectionChooser;
+import dev.redismaintenance.operator.connect.PodConnection;
 import dev.redismaintenance.operator.connect.PodPasswordLogins;
-import dev.redismaintenance.operator.connect.PodRoutes;
-import dev.redismaintenance.operator.connect.Route;
 import dev.redismaintenance.operator.memory.ServerAnswerCache;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Trouble;
@@ -40,7 +40,7 @@ import java.util.stream.Collectors;
  *
  * <ol>
  * <li>It chooses the connection settings from the request and from the pods at which the search begins. Each pod can
- *     add its own settings ({@link PodRoutes}).
+ *     add its own settings ({@link PerPodConnectionChooser}).
  * <li>A {@link MemberSearch} queries the servers, and then the further nodes that those servers list.
  * <li>A {@link PodSearch} reads the pods that the answers point to. If it finds new pods, the search is repeated.
  * </ol>
@@ -63,8 +63,8 @@ public final class ClusterDiscovery {
         void ask(MemberSearch members, ConnectionChoice chosen);
 
         /**
-         * Returns a query for the pods that the search has used, and for the pods of the members that are still
-         * missing.
+         * Returns a query that tells which pods to read from Kubernetes next: the pods that the search has used so far,
+         * and the pods of the nodes that the servers list but whose pods are still unknown.
          */
         PodQuery leads(MemberSearch members);
     }
@@ -108,8 +108,8 @@ public final class ClusterDiscovery {
             List<PodFacts> settingsSources = start.begin(pods);
             Settings given = settings(namespace, requested, settingsSources);
             Collection<PodFacts> asked = given.invalid().isPresent() ? List.of() : pods.values();
-            Route route = new Route(given.chosen(), given.values(), passwords.with(given.chosen()));
-            PodRoutes routes = new PodRoutes(
+            PodConnection route = new PodConnection(given.chosen(), given.values(), passwords.with(given.chosen()));
+            PerPodConnectionChooser routes = new PerPodConnectionChooser(
                     kubernetes, namespace, passwords, route, requested.isPresent() ? List.of() : settingsSources);
             MemberSearch members = new MemberSearch(servers, executor, asked, routes, answers);
             if (given.invalid().isEmpty()) {

@@ -14,8 +14,8 @@ import dev.redismaintenance.kubernetes.PodQuery;
 import dev.redismaintenance.kubernetes.pod.PodReader;
 import dev.redismaintenance.operator.connect.ConnectionChoice;
 import dev.redismaintenance.operator.connect.LoginStrategy;
-import dev.redismaintenance.operator.connect.Route;
-import dev.redismaintenance.operator.connect.Routes;
+import dev.redismaintenance.operator.connect.PodConnection;
+import dev.redismaintenance.operator.connect.ConnectionChooser;
 import dev.redismaintenance.operator.memory.ServerAnswerCache;
 import dev.redismaintenance.server.Endpoint;
 import dev.redismaintenance.server.ServerException;
@@ -67,7 +67,7 @@ final class MemberSearch {
     private final Servers servers;
     private final Executor executor;
     private final Collection<PodFacts> pods;
-    private final Routes routes;
+    private final ConnectionChooser routes;
     private final ServerAnswerCache answers;
     /** The pods by address. Every node names every other, so each address is looked up once. */
     private final Map<String, List<PodFacts>> places = new HashMap<>();
@@ -96,18 +96,18 @@ final class MemberSearch {
      * @param stranger it may be anybody's
      */
     private record Question(PodFacts pod, List<String> hosts, Optional<NodeRow> named, boolean stranger) {
-        List<Integer> ports(Route route) {
+        List<Integer> ports(PodConnection route) {
             return Stream.of(named.map(row -> row.address().port()), Optional.of(route.chosen().port()),
                     pod.reach().listening().port().filter(own -> stranger))
                     .flatMap(Optional::stream).filter(p -> p > 0).distinct().toList();
         }
 
-        Endpoint first(Route route) {
+        Endpoint first(PodConnection route) {
             return route.to(hosts.stream().findFirst().orElse(""), ports(route).get(0));
         }
     }
 
-    MemberSearch(Servers servers, Executor executor, Collection<PodFacts> pods, Routes routes, ServerAnswerCache answers) {
+    MemberSearch(Servers servers, Executor executor, Collection<PodFacts> pods, ConnectionChooser routes, ServerAnswerCache answers) {
         this.answers = answers;
         this.servers = servers;
         this.executor = executor;
@@ -453,7 +453,7 @@ final class MemberSearch {
         if (!q.pod().terminating() || !q.pod().closed() || q.hosts().isEmpty()) {
             return answer;
         }
-        Route route = routes.of(q.pod());
+        PodConnection route = routes.of(q.pod());
         Endpoint place = q.first(route);
         return answer.orTimeout(STOPPING.toMillis(), TimeUnit.MILLISECONDS).exceptionally(late -> {
             if (!(late instanceof TimeoutException)) {
@@ -482,7 +482,7 @@ final class MemberSearch {
         return e.nothingListens() || e.turnedAway() || OF_SETTINGS.contains(e.kind());
     }
 
-    private Asked answer(Question q, Route route) {
+    private Asked answer(Question q, PodConnection route) {
         Endpoint first = q.first(route);
         if (q.hosts().isEmpty() || !q.pod().running()) {
             String why = q.pod().reach().standstill().map(words -> ": " + words).orElse("");

@@ -18,31 +18,31 @@ import java.util.Optional;
 
 /**
  * Observes clusters in rounds. A {@link Round} searches each cluster once ({@link ClusterSearch}), and builds one view of it
- * ({@link ClusterObservation}). Each request of that cluster adds only what concerns its own pod ({@link RequestObserver}).
+ * ({@link ClusterObservation}). Each request of that cluster adds only what concerns its own pod ({@link PodMaintenanceObserver}).
  */
 public final class Observer {
 
     private static final int MOST_LOOKS = 5;
 
-    private final RequestObserver.Sources sources;
+    private final PodMaintenanceObserver.Sources sources;
     private final OperatorMemory memory;
 
     /** @param snapshotsKept how many snapshots that were made ahead of one pod are kept; 0: all */
     public Observer(Kubernetes kubernetes, Servers servers, OperatorMemory memory, ClusterDiscovery discovery, int snapshotsKept) {
-        this(kubernetes, servers, memory, discovery, snapshotsKept, RequestObserver.Purpose.MAINTENANCE);
+        this(kubernetes, servers, memory, discovery, snapshotsKept, PodMaintenanceObserver.Purpose.MAINTENANCE);
     }
 
     static Observer ofPreview(Kubernetes kubernetes, Servers servers, OperatorMemory memory, ClusterDiscovery discovery) {
-        return new Observer(kubernetes, servers, memory, discovery, 0, RequestObserver.Purpose.PREVIEW);
+        return new Observer(kubernetes, servers, memory, discovery, 0, PodMaintenanceObserver.Purpose.PREVIEW);
     }
 
     public static Observer ofRelease(Kubernetes kubernetes, Servers servers, OperatorMemory memory, ClusterDiscovery discovery) {
-        return new Observer(kubernetes, servers, memory, discovery, 0, RequestObserver.Purpose.RELEASE);
+        return new Observer(kubernetes, servers, memory, discovery, 0, PodMaintenanceObserver.Purpose.RELEASE);
     }
 
     private Observer(Kubernetes kubernetes, Servers servers, OperatorMemory memory, ClusterDiscovery discovery, int snapshotsKept,
-            RequestObserver.Purpose purpose) {
-        this.sources = new RequestObserver.Sources(kubernetes, servers, discovery, new RequestedSnapshots(kubernetes, snapshotsKept),
+            PodMaintenanceObserver.Purpose purpose) {
+        this.sources = new PodMaintenanceObserver.Sources(kubernetes, servers, discovery, new RequestedSnapshots(kubernetes, snapshotsKept),
                 new AnnouncedNames(), purpose);
         this.memory = memory;
     }
@@ -97,13 +97,13 @@ public final class Observer {
             NamespaceMemory namespace = memory.of(request.namespace());
             Optional<ClusterObservation> known = clusters.stream().filter(cluster -> cluster.covers(request)).findFirst();
             ClusterObservation cluster = known.isPresent() ? known.get() : search(request, namespace);
-            return new RequestObserver(sources, namespace, cluster, request, all, now)
+            return new PodMaintenanceObserver(sources, namespace, cluster, request, all, now)
                     .observe(Optional.ofNullable(moving.get(request.pod())).filter(SlotsSeen::moving), preflight, answers);
         }
 
         private ClusterObservation search(MaintenanceRequest request, NamespaceMemory namespace) throws KubernetesException {
             ClusterSearch search = new ClusterSearch(request, all, sources.kubernetes().snapshots(request.namespace()),
-                    sources.purpose() == RequestObserver.Purpose.RELEASE);
+                    sources.purpose() == PodMaintenanceObserver.Purpose.RELEASE);
             ClusterDiscovery.Found found = sources.discovery().find(request.namespace(),
                     Optional.ofNullable(request.spec().getConnection()), search.recordedPods(), search, answers);
             ClusterObservation cluster = ClusterObservation.of(request, found, search.records(), search.recordedIds(found.members()),

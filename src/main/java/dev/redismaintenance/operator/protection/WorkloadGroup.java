@@ -3,7 +3,7 @@ package dev.redismaintenance.operator.protection;
 import dev.redismaintenance.api.ProtectedClusterStatus;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.view.ClusterView;
-import dev.redismaintenance.cluster.view.RepairRecord;
+import dev.redismaintenance.cluster.view.PlacementRepairProgress;
 import dev.redismaintenance.kubernetes.OptedInWorkload;
 import dev.redismaintenance.kubernetes.StoredProtectedCluster;
 import java.util.ArrayList;
@@ -89,8 +89,8 @@ record WorkloadGroup(
         return workloads.stream().flatMap(workload -> workload.pods().stream()).toList();
     }
 
-    RepairRecord repair() {
-        return report.map(StoredProtectedCluster::repair).orElse(RepairRecord.NONE);
+    PlacementRepairProgress repair() {
+        return report.map(StoredProtectedCluster::repair).orElse(PlacementRepairProgress.NONE);
     }
 
     Optional<ProtectedClusterStatus> status() {
@@ -111,8 +111,8 @@ record WorkloadGroup(
         Set<String> linked = workloadsOf(view);
         boolean complete = !view.blind()
                 && view.all().stream().allMatch(member -> member.pod().isPresent());
-        // A StatefulSet that was recreated without the annotation stays in the group, because only the ProtectedCluster
-        // remembers its opt-in.
+        // Keep a StatefulSet that was recreated without the annotation "automatic". It stays protected only because the
+        // ProtectedCluster lists it.
         Predicate<OptedInWorkload> stays = workload -> linked.contains(workload.name())
                 || !complete
                 || workload.inherited()

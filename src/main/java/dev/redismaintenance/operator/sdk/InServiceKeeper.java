@@ -9,7 +9,7 @@ import dev.redismaintenance.operator.resource.Children;
 import dev.redismaintenance.operator.resource.MaintenanceRequest;
 import dev.redismaintenance.operator.resource.ProgressRecord.Fact;
 import dev.redismaintenance.plan.pod.InService;
-import dev.redismaintenance.snapshot.NodeLocator;
+import dev.redismaintenance.snapshot.RedisNodePodFinder;
 import dev.redismaintenance.snapshot.Snapshot;
 import java.util.List;
 import java.util.Optional;
@@ -80,13 +80,13 @@ public final class InServiceKeeper {
 
     /** Its maintenance was begun in a pod of another name, and has not marked this one yet. */
     private boolean madeAnew(String namespace, PodFacts pod, List<Snapshot> recorded) throws KubernetesException {
-        List<Snapshot> possible = recorded.stream().filter(s -> NodeLocator.mayBeIn(s, pod)).toList();
+        List<Snapshot> possible = recorded.stream().filter(s -> RedisNodePodFinder.mayBeIn(s, pod)).toList();
         if (possible.isEmpty()) {
             return false;
         }
         List<PodFacts> pods = kubernetes.pods(namespace, PodQuery.ownedBy(pod.reach().controller().stream().toList())
                 .and(PodQuery.fresh(List.of(pod.name()))));
-        return possible.stream().flatMap(s -> NodeLocator.of(s, pods, name -> Optional.empty()).stream())
+        return possible.stream().flatMap(s -> RedisNodePodFinder.of(s, pods, name -> Optional.empty()).stream())
                 .anyMatch(p -> p.name().equals(pod.name()));
     }
 }

@@ -9,7 +9,7 @@ import dev.redismaintenance.metrics.Outcome;
 import dev.redismaintenance.metrics.Sample;
 import dev.redismaintenance.metrics.StatusSamples;
 import dev.redismaintenance.operator.drains.AutomaticMaintenanceReconciler;
-import dev.redismaintenance.operator.loop.LoopListener;
+import dev.redismaintenance.operator.loop.ReconciliationListener;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Step;
 import io.micrometer.core.instrument.Counter;
@@ -34,7 +34,7 @@ import java.util.stream.Collectors;
  * Records what the loop tells in the registry: the numbers of each maintenance that exists, and counts of what was done. What they are
  * says {@link Metric}, and what a status says in numbers {@link StatusSamples}.
  */
-public final class OperatorMetrics implements LoopListener {
+public final class OperatorMetrics implements ReconciliationListener {
     private final MeterRegistry registry;
     private final Map<String, Map<Sample.Series, Held>> maintenances = new HashMap<>();
     private final Map<String, Begun> begun = new HashMap<>();

@@ -27,7 +27,7 @@ import dev.redismaintenance.plan.replica.ShardCopies;
 import dev.redismaintenance.plan.replica.StandIn;
 import dev.redismaintenance.plan.slots.LeftOpen;
 import dev.redismaintenance.plan.slots.MigrationPause;
-import dev.redismaintenance.plan.slots.StaleImport;
+import dev.redismaintenance.plan.slots.StaleImportCanceller;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -47,7 +47,7 @@ import java.util.stream.Stream;
  * <li>Take the snapshot, unless one is there.</li>
  * <li>Close: mark the pod, and keep the server from changing shards. Re-asserted whenever it is found missing (a restart loses both; since
  *     when is then as was noted before). The server can always be promoted: it may be the last copy of its shard ({@link UnplannedPromotion}).</li>
- * <li>While no server can be read, the cause is told and nothing else is decided. A {@link StaleImport} is cancelled.</li>
+ * <li>While no server can be read, the cause is told and nothing else is decided. A {@link StaleImportCanceller} is cancelled.</li>
  * <li>Bring servers together again that all came back at new addresses ({@link Reunion}).</li>
  * <li>Bring the node back into the cluster, or make it tell its right address, where it came back changed. Finish slots that are half-way,
  *     its own and those that somebody has left so ({@link LeftOpen}).</li>
@@ -89,7 +89,7 @@ public final class EnterPlanner {
                         planner::rejoin, planner::lastCopy, planner::finishHalfWay, planner::giveUpSlots,
                         planner::gatherReplicas, planner::moveReplicaDuty)
                 .flatMap(step -> step.get().stream()).findFirst().orElseGet(planner::settle);
-        return new ArrivingPods(situation).awaitInstead(HoldAdvice.addTo(UpdateAdvice.addTo(next, situation), situation));
+        return new ArrivingPods(situation).awaitInstead(BlockedStopAdvice.addTo(UpdateAdvice.addTo(next, situation), situation));
     }
 
     private Optional<Decision> find() {
@@ -211,7 +211,7 @@ public final class EnterPlanner {
     }
 
     private Optional<Decision> stopMoves() {
-        return StaleImport.cancel(s, Reason.MovingSlots).or(() -> MigrationPause.pause(s, Reason.MovingSlots));
+        return StaleImportCanceller.cancel(s, Reason.MovingSlots).or(() -> MigrationPause.pause(s, Reason.MovingSlots));
     }
 
     private Optional<Decision> reunite() {

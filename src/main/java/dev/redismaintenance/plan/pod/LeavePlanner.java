@@ -41,7 +41,7 @@ import dev.redismaintenance.plan.slots.FunctionLibraryRestorer;
 import dev.redismaintenance.plan.slots.LeftOpen;
 import dev.redismaintenance.plan.slots.MigrationPause;
 import dev.redismaintenance.plan.slots.SlotsBack;
-import dev.redismaintenance.plan.slots.StaleImport;
+import dev.redismaintenance.plan.slots.StaleImportCanceller;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -140,7 +140,7 @@ public final class LeavePlanner {
 
     /** Also where nothing is to be restored: no slot stays half-way. */
     private Optional<Decision> stopMoves() {
-        return outOfPatience ? Optional.empty() : StaleImport.cancel(s, Reason.TakingSlotsBack)
+        return outOfPatience ? Optional.empty() : StaleImportCanceller.cancel(s, Reason.TakingSlotsBack)
                 .or(() -> MigrationPause.pause(s, Reason.TakingSlotsBack))
                 .or(() -> s.recorded().filter(Recorded::slotsMoved).flatMap(r -> new SlotsBack(s, r).settleOutward()));
     }

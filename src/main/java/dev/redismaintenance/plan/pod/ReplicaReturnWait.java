@@ -3,7 +3,7 @@ package dev.redismaintenance.plan.pod;
 import dev.redismaintenance.cluster.text.ShellText;
 import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.Member;
-import dev.redismaintenance.gate.AwayReplica;
+import dev.redismaintenance.gate.UnavailableReplica;
 import dev.redismaintenance.plan.AutomaticRequest;
 import dev.redismaintenance.plan.CliCommand;
 import dev.redismaintenance.plan.Decision;
@@ -17,7 +17,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Keeps a primary from copying or migrating its shard while a replica can return, and says what brings that replica back. */
+/**
+ * Makes a primary wait for an absent replica that can come back, because a failover is cheaper than copying the shard
+ * to other nodes. The message says how to bring the replica back.
+ */
 final class ReplicaReturnWait {
 
     private ReplicaReturnWait() {}
@@ -32,7 +35,7 @@ final class ReplicaReturnWait {
 
     private static Optional<Decision> away(Situation s, Member primary) {
         return s.others().away().stream()
-                .max(Comparator.comparing(AwayReplica::restarts))
+                .max(Comparator.comparing(UnavailableReplica::restarts))
                 .map(replica -> {
                     String message = primary.name() + " needs its replica " + replica.pod() + ", which "
                             + replica.cause() + ". " + replica.end();

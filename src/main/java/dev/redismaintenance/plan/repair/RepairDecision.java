@@ -1,6 +1,6 @@
 package dev.redismaintenance.plan.repair;
 
-import dev.redismaintenance.cluster.view.RepairRecord;
+import dev.redismaintenance.cluster.view.PlacementRepairProgress;
 import dev.redismaintenance.plan.Step;
 import java.util.Optional;
 
@@ -10,9 +10,12 @@ public sealed interface RepairDecision {
 
     String message();
 
-    /** The record is stored, and then the step is taken. Without a step, only the record changes. */
-    record Act(RepairRecord record, Optional<Step> step, String message) implements RepairDecision {
-        Act(RepairRecord record, Step step, String message) {
+    /**
+     * The operator first stores the repair's progress ({@code record}), and then sends the step's command to a server.
+     * Without a step, it only stores the progress.
+     */
+    record Act(PlacementRepairProgress record, Optional<Step> step, String message) implements RepairDecision {
+        Act(PlacementRepairProgress record, Step step, String message) {
             this(record, Optional.of(step), message);
         }
 

@@ -4,7 +4,7 @@ import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.pod.PlacementMode;
 import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.Member;
-import dev.redismaintenance.cluster.view.RepairRecord;
+import dev.redismaintenance.cluster.view.PlacementRepairProgress;
 import dev.redismaintenance.gate.UnavailableNodes;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Decisions;
@@ -22,8 +22,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Decides the next step of the repair of a placement. The planner makes a new plan from each observation. Of that plan,
- * only the change of replicas that is under way is stored, because its two moves belong together.
+ * Decides the next step of a placement repair, which spreads primaries and replicas over the workers. The planner makes
+ * a new plan each time it reads the cluster. Only a swap of replicas that is under way is stored, so that a restarted
+ * operator finishes its second move.
  */
 public record RepairPlanner(RepairSituation s) {
     /**
@@ -38,7 +39,7 @@ public record RepairPlanner(RepairSituation s) {
         if (s.record().change().isPresent()) {
             return new ReplicaSwapPlanner(s, s.record().change().get()).decide();
         }
-        RepairRecord remembered = s.currentRecord();
+        PlacementRepairProgress remembered = s.currentRecord();
         if (!remembered.equals(s.record())) {
             return new RepairDecision.Act(remembered, Optional.empty(), "The earlier steps are forgotten");
         }
@@ -50,8 +51,8 @@ public record RepairPlanner(RepairSituation s) {
     }
 
     /**
-     * Returns the remaining steps. If the placement annotation allows no step, returns the steps that the value
-     * {@code repair} would allow.
+     * Describes the remaining steps of the repair for a person. If the placement annotation allows no step, describes
+     * the steps that the operator would take with {@code placement=repair}.
      */
     public List<String> steps() {
         Optional<ReplicaSwapPlanner> moves = s.record().change().map(change -> new ReplicaSwapPlanner(s, change));
@@ -100,7 +101,7 @@ public record RepairPlanner(RepairSituation s) {
         if (unrest.isPresent()) {
             return waitForRest(unrest.get());
         }
-        RepairRecord.Attempt attempt = attempt(change);
+        PlacementRepairProgress.Attempt attempt = attempt(change);
         if (s.record().attempts().stream().filter(attempt::repeats).count() >= MOST_ATTEMPTS) {
             return new RepairDecision.Wait(
                     RepairReason.StepUndone,
@@ -128,12 +129,12 @@ public record RepairPlanner(RepairSituation s) {
                 .map(node -> node.name() + " has not taken over yet");
     }
 
-    private RepairRecord.Attempt attempt(PlacementChange change) {
+    private PlacementRepairProgress.Attempt attempt(PlacementChange change) {
         Member node = switch (change) {
             case PlacementChange.Failover failover -> failover.to();
             case PlacementChange.Copies copies -> copies.first().node();
         };
-        return new RepairRecord.Attempt(
+        return new PlacementRepairProgress.Attempt(
                 change instanceof PlacementChange.Failover,
                 node.id(),
                 node.report().orElseThrow().runId(),
@@ -141,10 +142,10 @@ public record RepairPlanner(RepairSituation s) {
     }
 
     /**
-     * Returns the step for a failover. The failover may need a {@code CLUSTER MEET} first, which is not recorded as an
-     * attempt.
+     * Returns the step for a failover. If a {@code CLUSTER MEET} has to correct outdated addresses first, that step
+     * does not use up one of the failover's limited attempts.
      */
-    private RepairDecision failOver(PlacementChange.Failover failover, RepairRecord.Attempt attempt) {
+    private RepairDecision failOver(PlacementChange.Failover failover, PlacementRepairProgress.Attempt attempt) {
         Situation cluster = s.cluster();
         Decision checked = OutdatedNodeAddresses.before(cluster, failover.to())
                 .orElseGet(() -> Candidates.handOver(
@@ -157,7 +158,7 @@ public record RepairPlanner(RepairSituation s) {
                         failover.steps().getFirst()));
         Decision paced = FailoverPacing.apply(checked, cluster, NAME, s.now());
         if (paced instanceof Decision.Act act) {
-            RepairRecord record =
+            PlacementRepairProgress record =
                     act.step() instanceof Step.Handover ? s.record().plus(attempt) : s.record();
             return new RepairDecision.Act(record, act.step(), act.message());
         }
@@ -168,7 +169,7 @@ public record RepairPlanner(RepairSituation s) {
      * Checks and records a change of replicas. Both moves are checked before the first move starts, because a refused
      * second move would leave a shard without its replica.
      */
-    private RepairDecision begin(PlacementChange.Copies copies, RepairRecord.Attempt attempt) {
+    private RepairDecision begin(PlacementChange.Copies copies, PlacementRepairProgress.Attempt attempt) {
         Situation cluster = s.cluster();
         for (PlacementChange.Attachment one : copies.all()) {
             List<String> lacking = ShardChangeRequirements.lacking(cluster, one.node());
@@ -197,10 +198,10 @@ public record RepairPlanner(RepairSituation s) {
                 return denied(List.of("config|set"), node);
             }
         }
-        RepairRecord.Change change = new RepairRecord.Change(
+        PlacementRepairProgress.Change change = new PlacementRepairProgress.Change(
                 move(copies.first()),
                 copies.second().map(this::move),
-                RepairRecord.Phase.PREPARED,
+                PlacementRepairProgress.Phase.PREPARED,
                 pinned.stream().map(Member::id).toList(),
                 s.now(),
                 s.now());
@@ -210,8 +211,8 @@ public record RepairPlanner(RepairSituation s) {
                 copies.steps().getFirst());
     }
 
-    private RepairRecord.Move move(PlacementChange.Attachment attachment) {
-        return new RepairRecord.Move(
+    private PlacementRepairProgress.Move move(PlacementChange.Attachment attachment) {
+        return new PlacementRepairProgress.Move(
                 attachment.node().id(),
                 ShardChangeRequirements.slotOf(attachment.primary()),
                 s.view().primaryOf(attachment.node().id()).filter(Member::voter).map(ShardChangeRequirements::slotOf));

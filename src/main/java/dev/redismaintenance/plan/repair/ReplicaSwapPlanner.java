@@ -6,7 +6,7 @@ import dev.redismaintenance.cluster.node.Setting;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.Member;
-import dev.redismaintenance.cluster.view.RepairRecord;
+import dev.redismaintenance.cluster.view.PlacementRepairProgress;
 import dev.redismaintenance.plan.FailureDomain;
 import dev.redismaintenance.plan.Step;
 import java.time.Duration;
@@ -21,10 +21,10 @@ import java.util.stream.Stream;
  * <p>A disturbance, such as a drain, ends the change as soon as each shard has a replica. If the first node is in sync
  * by then, the second node still moves. Otherwise the first node returns to its former shard.
  */
-record ReplicaSwapPlanner(RepairSituation s, RepairRecord.Change change) {
+record ReplicaSwapPlanner(RepairSituation s, PlacementRepairProgress.Change change) {
     /**
-     * After this time, a recorded command has either taken effect, or the operator process died before it sent the
-     * command.
+     * The operator stores that it will send a command, and then sends it. If the command shows no effect after this
+     * time, the operator process must have died in between.
      */
     private static final Duration COMMAND_TIME = Duration.ofSeconds(10);
 
@@ -42,8 +42,8 @@ record ReplicaSwapPlanner(RepairSituation s, RepairRecord.Change change) {
         if (s.view().blind()) {
             return waiting("No server answers");
         }
-        Optional<RepairRecord.Move> second =
-                change.second().filter(move -> change.phase() == RepairRecord.Phase.SECOND_SENT);
+        Optional<PlacementRepairProgress.Move> second =
+                change.second().filter(move -> change.phase() == PlacementRepairProgress.Phase.SECOND_SENT);
         Optional<Member> leaving = second.flatMap(move -> s.view().member(move.node()));
         if (leaving.filter(ReplicaSwapPlanner::isDetached).isPresent()) {
             return attach(leaving.get(), second.get().slot(), change.phase());
@@ -58,7 +58,7 @@ record ReplicaSwapPlanner(RepairSituation s, RepairRecord.Change change) {
     }
 
     private RepairDecision ofFirst(Member node) {
-        RepairRecord.Move move = change.first();
+        PlacementRepairProgress.Move move = change.first();
         if (!node.reachable()) {
             return node.pod().isEmpty() && isLate() ? end() : waiting(node.name() + " does not answer");
         }
@@ -70,20 +70,22 @@ record ReplicaSwapPlanner(RepairSituation s, RepairRecord.Change change) {
             return atHome(node);
         }
         if (!isDetached(node)) {
-            // an election or the cluster's owner has given the node another role
+            // the node is in neither its old nor its new shard: an election or a person has given it another role, so
+            // the repair leaves it alone
             return end();
         }
         return isCancelled()
-                ? attach(node, move.home().orElseThrow(), RepairRecord.Phase.CANCELLED)
+                ? attach(node, move.home().orElseThrow(), PlacementRepairProgress.Phase.CANCELLED)
                 : attach(node, move.slot(), change.phase());
     }
 
     private RepairDecision atHome(Member node) {
-        if (change.phase() != RepairRecord.Phase.PREPARED) {
-            boolean mayArrive = change.phase() == RepairRecord.Phase.FIRST_SENT && isWrittenWithin(COMMAND_TIME);
+        if (change.phase() != PlacementRepairProgress.Phase.PREPARED) {
+            boolean mayArrive =
+                    change.phase() == PlacementRepairProgress.Phase.FIRST_SENT && isWrittenWithin(COMMAND_TIME);
             return mayArrive ? waiting(node.name() + " has not changed its shard yet") : end();
         }
-        // if the change was prepared too long ago, the safety checks that allowed it are outdated
+        // no node has moved yet, so give up if the swap is cancelled or its safety checks ran too long ago
         if (isCancelled() || !isWrittenWithin(COMMAND_TIME)) {
             return end();
         }
@@ -92,25 +94,25 @@ record ReplicaSwapPlanner(RepairSituation s, RepairRecord.Change change) {
         if (unpinned.isPresent()) {
             return set(unpinned.get(), "no", "so that the servers do not move it");
         }
-        return attach(node, change.first().slot(), RepairRecord.Phase.FIRST_SENT);
+        return attach(node, change.first().slot(), PlacementRepairProgress.Phase.FIRST_SENT);
     }
 
     /**
-     * Decides the next step once the first node replicates its new shard. The shard that the second node is to join
-     * still lacks that replica.
+     * Decides the next step of a swap once the first node has joined the shard of the second node. The second node
+     * moves on to its own new shard when the first node is in sync.
      */
-    private RepairDecision afterFirst(Member node, RepairRecord.Move second) {
+    private RepairDecision afterFirst(Member node, PlacementRepairProgress.Move second) {
         int donor = change.first().slot();
         Optional<Member> leaving = s.view().member(second.node()).filter(other -> follows(other, donor));
         // the time limit applies only after the second node was told to move, because the first node may have been in
         // sync for hours while no operator ran
-        boolean goesOn = change.phase() == RepairRecord.Phase.SECOND_SENT
+        boolean goesOn = change.phase() == PlacementRepairProgress.Phase.SECOND_SENT
                 ? !isLate()
-                : change.phase() != RepairRecord.Phase.CANCELLED;
+                : change.phase() != PlacementRepairProgress.Phase.CANCELLED;
         if (goesOn
                 && leaving.filter(other -> isSound(other) && canSpare(donor, other) && isSoundCopy(node))
                         .isPresent()) {
-            return attach(leaving.get(), second.slot(), RepairRecord.Phase.SECOND_SENT);
+            return attach(leaving.get(), second.slot(), PlacementRepairProgress.Phase.SECOND_SENT);
         }
         if (!isCancelled() && leaving.isPresent()) {
             return waiting(node.name() + " copies the shard of "
@@ -118,7 +120,7 @@ record ReplicaSwapPlanner(RepairSituation s, RepairRecord.Change change) {
         }
         Optional<Integer> home = change.first().home();
         if (home.isPresent() && (!node.inSync() || canSpare(donor, node))) {
-            return attach(node, home.get(), RepairRecord.Phase.CANCELLED);
+            return attach(node, home.get(), PlacementRepairProgress.Phase.CANCELLED);
         }
         return home.isEmpty() || isLate()
                 ? end()
@@ -126,9 +128,9 @@ record ReplicaSwapPlanner(RepairSituation s, RepairRecord.Change change) {
     }
 
     /**
-     * Returns whether the shard can do without the given replica. The shard must keep its primary and another replica
-     * in sync. If the given replica is on another worker or in another zone than the primary, the remaining replica
-     * must be too.
+     * Returns whether the shard that owns the slot can do without the leaving replica. The shard must keep its primary
+     * and another replica in sync. If the leaving replica is on another worker or in another zone than the primary, the
+     * remaining replica must be too.
      */
     private boolean canSpare(int slot, Member leaving) {
         return owner(slot)
@@ -153,7 +155,7 @@ record ReplicaSwapPlanner(RepairSituation s, RepairRecord.Change change) {
         return node.available() && !node.pod().orElseThrow().leave().drainable();
     }
 
-    private RepairDecision attach(Member node, int slot, RepairRecord.Phase phase) {
+    private RepairDecision attach(Member node, int slot, PlacementRepairProgress.Phase phase) {
         Optional<Member> primary = owner(slot).filter(Member::reachable);
         if (primary.isEmpty()) {
             return waiting("The shard that " + node.name() + " joins has no primary that answers");
@@ -161,16 +163,17 @@ record ReplicaSwapPlanner(RepairSituation s, RepairRecord.Change change) {
         if (phase == change.phase() && isWrittenWithin(REPETITION)) {
             return waiting(node.name() + " has not changed its shard yet");
         }
-        // if a maintenance cancels the change, the attempt is dropped, so that it does not count as failed or undone
-        boolean cancelledByMaintenance = phase == RepairRecord.Phase.CANCELLED
+        // the repair gives up after two failed attempts. A swap that a maintenance interrupts has not failed, so its
+        // attempt is removed from the record
+        boolean cancelledByMaintenance = phase == PlacementRepairProgress.Phase.CANCELLED
                 && change.phase() != phase
                 && s.busy().isPresent();
-        RepairRecord record = (cancelledByMaintenance ? s.record().withoutLastAttempt() : s.record())
+        PlacementRepairProgress record = (cancelledByMaintenance ? s.record().withoutLastAttempt() : s.record())
                 .with(Optional.of(change.at(phase, s.now())));
         if (node.row(primary.get().id()).isEmpty()) {
             return meet(record, node, primary.get());
         }
-        String text = phase == RepairRecord.Phase.CANCELLED
+        String text = phase == PlacementRepairProgress.Phase.CANCELLED
                 ? "Return " + node.name() + " to the shard of " + primary.get().name() + ", because " + cancellation()
                 : new PlacementChange.Attachment(node, primary.get()).text();
         return new RepairDecision.Act(
@@ -181,7 +184,7 @@ record ReplicaSwapPlanner(RepairSituation s, RepairRecord.Change change) {
      * Introduces the node to its new primary again. The node knows no other node if the operator was interrupted after
      * resetting it, but the primary still has the node's address.
      */
-    private RepairDecision meet(RepairRecord record, Member node, Member primary) {
+    private RepairDecision meet(PlacementRepairProgress record, Member node, Member primary) {
         return primary.row(node.id())
                 .<RepairDecision>map(row -> new RepairDecision.Act(
                         record,
@@ -212,8 +215,9 @@ record ReplicaSwapPlanner(RepairSituation s, RepairRecord.Change change) {
         if (silent.isPresent() && !isLate()) {
             return waiting(silent.get().name() + " does not answer");
         }
-        boolean untried = change.phase() == RepairRecord.Phase.PREPARED;
-        RepairRecord record = untried && s.busy().isPresent() ? s.record().withoutLastAttempt() : s.record();
+        boolean untried = change.phase() == PlacementRepairProgress.Phase.PREPARED;
+        PlacementRepairProgress record =
+                untried && s.busy().isPresent() ? s.record().withoutLastAttempt() : s.record();
         return new RepairDecision.Act(
                 record.with(Optional.empty()), Optional.empty(), "The replicas have their shards");
     }
@@ -234,7 +238,7 @@ record ReplicaSwapPlanner(RepairSituation s, RepairRecord.Change change) {
     }
 
     private boolean isCancelled() {
-        return change.phase() == RepairRecord.Phase.CANCELLED
+        return change.phase() == PlacementRepairProgress.Phase.CANCELLED
                 || !s.mayCopy()
                 || isLate()
                 || ClusterStabilityCheck.disturbance(s).isPresent();
@@ -286,7 +290,7 @@ record ReplicaSwapPlanner(RepairSituation s, RepairRecord.Change change) {
         return new RepairDecision.Wait(RepairReason.Repairing, message);
     }
 
-    /** Returns the attachments that are not complete yet, as sentences. */
+    /** Returns a sentence like "Attach a to the shard of b" for each replica move that is not complete yet. */
     List<String> steps() {
         return attachments().stream()
                 .filter(one ->
@@ -305,9 +309,12 @@ record ReplicaSwapPlanner(RepairSituation s, RepairRecord.Change change) {
     }
 
     private List<PlacementChange.Attachment> attachments() {
-        RepairRecord.Move first = change.first();
-        Stream<RepairRecord.Move> moves = change.phase() == RepairRecord.Phase.CANCELLED
-                ? first.home().map(home -> new RepairRecord.Move(first.node(), home, Optional.empty())).stream()
+        PlacementRepairProgress.Move first = change.first();
+        Stream<PlacementRepairProgress.Move> moves = change.phase() == PlacementRepairProgress.Phase.CANCELLED
+                ? first
+                        .home()
+                        .map(home -> new PlacementRepairProgress.Move(first.node(), home, Optional.empty()))
+                        .stream()
                 : Stream.concat(Stream.of(first), change.second().stream());
         return moves.flatMap(move -> s
                         .view()

@@ -30,7 +30,7 @@ import java.util.stream.Collectors;
  * replicas to leave their shards ({@code cluster-allow-replica-migration}). It can serve the shard,
  * and the primary could follow it ({@link TakeoverChecks}). It has room for the shard, and the primary has room to fork for the copy; so has the
  * primary to which it returns ({@link Room}). What another maintenance has lent is not lent again: it goes home when that one ends.
- * It loses no function library by the copy ({@link SpareLibraries}), and lacks nothing that the shard needs ({@link TakeoverMismatches}).
+ * It loses no function library by the copy ({@link SpareFunctionLibraries}), and lacks nothing that the shard needs ({@link TakeoverMismatches}).
  * Those without any mismatch first, then empty primaries, then one whose machine is neither cordoned nor asked for, another machine
  * than the primary's, another zone, then by id.
  */
@@ -74,7 +74,7 @@ final class Spares {
                         .thenComparing(m -> m.onMachineOf(primary))
                         .thenComparing(m -> m.pod().flatMap(PodFacts::zone).equals(primary.pod().flatMap(PodFacts::zone)))
                         .thenComparing(Member::id))
-                .map(m -> new Loan(m.id(), m.primary(), SpareLibraries.toRestore(m), foreignPrimary()));
+                .map(m -> new Loan(m.id(), m.primary(), SpareFunctionLibraries.toRestore(m), foreignPrimary()));
     }
 
     /** Returns the primary if its shard is not the one that the snapshot has for the node. */
@@ -113,7 +113,7 @@ final class Spares {
         if (!modules.isEmpty()) {
             return Optional.of("lacks " + TakeoverMismatches.named("module", modules) + " of " + primary.name() + ": load what is missing");
         }
-        return SpareLibraries.atRisk(m, primary).or(() -> PrimaryLogin.doubt(m, primary)).or(() -> obstacle(m));
+        return SpareFunctionLibraries.atRisk(m, primary).or(() -> PrimaryLogin.doubt(m, primary)).or(() -> obstacle(m));
     }
 
     private Optional<String> obstacle(Member m) {

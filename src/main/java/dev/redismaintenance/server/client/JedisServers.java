@@ -17,7 +17,7 @@ import dev.redismaintenance.server.Servers;
 import dev.redismaintenance.server.keybykey.UnownedSlotKeys;
 import dev.redismaintenance.server.reply.Command;
 import dev.redismaintenance.server.reply.NeededCommand;
-import dev.redismaintenance.server.reply.ProfileCommands;
+import dev.redismaintenance.server.reply.ServerProfileCommands;
 import dev.redismaintenance.server.reply.Refusals;
 import dev.redismaintenance.server.reply.Reply;
 import dev.redismaintenance.server.reply.ReportQuestions;
@@ -66,8 +66,8 @@ public final class JedisServers implements Servers {
 
     @Override
     public NodeReport report(Endpoint server) throws ServerException {
-        List<Reply> replies = exchange.read(server, ProfileCommands.first(server.settings().user().orElse("default")),
-                first -> new ProfileCommands(first).second());
+        List<Reply> replies = exchange.read(server, ServerProfileCommands.first(server.settings().user().orElse("default")),
+                first -> new ServerProfileCommands(first).second());
         if (ReportQuestions.ofSentinel(replies)) {
             throw new ServerException(Kind.Sentinel, server + " is a sentinel, which has no data to move: name the pod of a server in "
                     + "cluster mode. Servers that a sentinel manages are not in that mode: fail them over with SENTINEL FAILOVER");
@@ -87,7 +87,7 @@ public final class JedisServers implements Servers {
             }
         }
         try {
-            return ReportQuestions.report(replies, exchange.nodesParser()).with(new ProfileCommands(replies).profile());
+            return ReportQuestions.report(replies, exchange.nodesParser()).with(new ServerProfileCommands(replies).profile());
         } catch (IllegalArgumentException e) {
             throw ServerException.unreadable(server, e);
         }

@@ -19,7 +19,7 @@ import redis.clients.jedis.exceptions.JedisDataException;
  * before the source sends anybody here:
  * <ol>
  * <li>the target lets itself be asked for such a slot only while it is IMPORTING. Keys of a slot that is found IMPORTING may be the only
- * copy, so a {@link DeletionMarker} is stored in the same small write that sets this state;</li>
+ * copy, so a {@link StaleKeysMarker} is stored in the same small write that sets this state;</li>
  * <li>key by key, each after ASKING;</li>
  * <li>the marker goes last. A move that finds it completes the deletion.</li>
  * </ol>
@@ -41,7 +41,7 @@ final class Leftovers {
     /** Leaves those of the slots that had some IMPORTING. */
     void clear(SlotRanges slots) throws ServerException {
         for (int slot : slots.common(found).stream().toArray()) {
-            DeletionMarker marker = DeletionMarker.of(slot, from);
+            StaleKeysMarker marker = StaleKeysMarker.of(slot, from);
             open(slot, marker);
             delete(slot, marker);
         }
@@ -50,14 +50,14 @@ final class Leftovers {
     /** @param importing slots that only the target has open */
     void completeInterrupted(SlotRanges importing) throws ServerException {
         for (int slot : SlotCommands.count(target, importing).keySet()) {
-            DeletionMarker marker = DeletionMarker.of(slot, from);
+            StaleKeysMarker marker = StaleKeysMarker.of(slot, from);
             if (SlotCommands.keys(target, slot).stream().anyMatch(marker::is)) {
                 delete(slot, marker);
             }
         }
     }
 
-    private void open(int slot, DeletionMarker marker) throws ServerException {
+    private void open(int slot, StaleKeysMarker marker) throws ServerException {
         List<byte[][]> orders = new ArrayList<>(List.<byte[][]>of(SlotCommands.setSlot(slot, "IMPORTING", from)));
         orders.addAll(marker.store());
         requireForeign(slot);
@@ -71,7 +71,7 @@ final class Leftovers {
         }
     }
 
-    private void delete(int slot, DeletionMarker marker) throws ServerException {
+    private void delete(int slot, StaleKeysMarker marker) throws ServerException {
         databases.each(database -> unlink(slot, SlotCommands.keys(target, slot).stream().filter(key -> !marker.is(key)).toList()));
         unlink(slot, List.of(marker.key()));
     }

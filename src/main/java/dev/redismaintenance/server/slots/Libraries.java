@@ -3,7 +3,7 @@ package dev.redismaintenance.server.slots;
 import dev.redismaintenance.server.Endpoint;
 import dev.redismaintenance.server.ServerException;
 import dev.redismaintenance.server.ServerException.Kind;
-import dev.redismaintenance.server.reply.LibrariesText;
+import dev.redismaintenance.server.reply.FunctionListParser;
 import dev.redismaintenance.server.reply.Reply;
 import dev.redismaintenance.server.wire.Answers;
 import dev.redismaintenance.server.wire.Exchange;
@@ -33,8 +33,8 @@ public final class Libraries {
     }
 
     private static Map<String, String> digests(Line line) throws ServerException {
-        Reply reply = Answers.reply(line, LibrariesText.WITH_CODE);
-        return LibrariesText.digests(reply).orElseThrow(() -> Answers.unexpected(line, LibrariesText.WITH_CODE, reply));
+        Reply reply = Answers.reply(line, FunctionListParser.WITH_CODE);
+        return FunctionListParser.digests(reply).orElseThrow(() -> Answers.unexpected(line, FunctionListParser.WITH_CODE, reply));
     }
 
     /**

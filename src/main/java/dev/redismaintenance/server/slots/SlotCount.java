@@ -6,7 +6,7 @@ import dev.redismaintenance.cluster.slots.Inventory;
 import dev.redismaintenance.cluster.slots.Inventory.Content;
 import dev.redismaintenance.server.ServerException;
 import dev.redismaintenance.server.reply.InfoText;
-import dev.redismaintenance.server.reply.LibrariesText;
+import dev.redismaintenance.server.reply.FunctionListParser;
 import dev.redismaintenance.server.reply.Reply;
 import dev.redismaintenance.server.wire.Answers;
 import dev.redismaintenance.server.wire.Line;
@@ -40,7 +40,7 @@ public final class SlotCount {
 
     /** The names of the function libraries. */
     static Set<String> libraries(Line line) throws ServerException {
-        Reply reply = Answers.reply(line, LibrariesText.NAMES);
-        return new TreeSet<>(LibrariesText.digests(reply).orElseThrow(() -> Answers.unexpected(line, LibrariesText.NAMES, reply)).keySet());
+        Reply reply = Answers.reply(line, FunctionListParser.NAMES);
+        return new TreeSet<>(FunctionListParser.digests(reply).orElseThrow(() -> Answers.unexpected(line, FunctionListParser.NAMES, reply)).keySet());
     }
 }

@@ -17,7 +17,7 @@ import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.LeaseState;
 import dev.redismaintenance.kubernetes.PlannedWrite;
-import dev.redismaintenance.kubernetes.Quota;
+import dev.redismaintenance.kubernetes.ResourceQuotaLimit;
 import dev.redismaintenance.operator.report.EventReason;
 import dev.redismaintenance.operator.support.Admission;
 import dev.redismaintenance.operator.support.DenyingWebhook;
@@ -45,7 +45,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A real API server refuses each kind of write for each cause. No Redis server runs. */
+/**
+ * Tests how the operator reports writes that a real API server refuses, for each kind of write and each cause. No Redis
+ * server runs.
+ */
 class RefusedWritesIT {
     private static final String POD = "cache-0";
     private static final Cordon OPEN = new Cordon(false, Set.of());
@@ -202,7 +205,7 @@ class RefusedWritesIT {
                 writes().get(call),
                 "exceeded quota: objects, requested: " + resource + "=1",
                 "Raise that ResourceQuota");
-        assertEquals(List.of(new Quota("objects", resource, 1000, 1000)), kubernetes.quotas(namespace));
+        assertEquals(List.of(new ResourceQuotaLimit("objects", resource, 1000, 1000)), kubernetes.quotas(namespace));
     }
 
     @Test

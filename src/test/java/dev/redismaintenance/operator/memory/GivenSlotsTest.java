@@ -18,7 +18,9 @@ class GivenSlotsTest {
     void a_node_was_given_slots_only_if_it_claims_them_again(
             String what, String before, String away, String claimed, String inView, String given) {
         assertEquals(
-                slots(given), RevertedChanges.given(slots(before), slots(away), slots(claimed), slots(inView)), what);
+                slots(given),
+                RevertedChangeCounter.given(slots(before), slots(away), slots(claimed), slots(inView)),
+                what);
     }
 
     private static SlotRanges slots(String text) {

@@ -91,17 +91,17 @@ class NamespaceDeletionTest {
     @Test
     void only_of_what_is_being_deleted_and_does_not_end_the_namespace_is_asked() throws KubernetesException {
         enter();
-        NamespaceDeletion endings = new NamespaceDeletion();
+        NamespaceDeletionDetector endings = new NamespaceDeletionDetector();
         Instant now = Instant.parse("2026-01-01T00:00:00Z");
         world.kubernetes.endNamespace();
         var resource = world.kubernetes.get("patch").orElseThrow();
         assertFalse(endings.detect(world.kubernetes, resource, now), "an ordinary deletion has ended by the next time");
-        assertTrue(endings.detect(world.kubernetes, resource, now.plus(NamespaceDeletion.EVERY)));
+        assertTrue(endings.detect(world.kubernetes, resource, now.plus(NamespaceDeletionDetector.EVERY)));
         var ending = endings.skipRestoreIfEnding(resource);
         assertTrue(ending.getSpec().isSkipShardsRestore() && MaintenanceIntent.endsWithNamespace(ending));
         assertFalse(resource.getSpec().isSkipShardsRestore(), "the cached resource stays as it is");
         resource.getMetadata().setDeletionTimestamp(null);
-        NamespaceDeletion others = new NamespaceDeletion();
+        NamespaceDeletionDetector others = new NamespaceDeletionDetector();
         assertFalse(others.detect(world.kubernetes, resource, now) || others.detect(world.kubernetes, resource, now.plusSeconds(60)));
     }
 

@@ -11,7 +11,7 @@ import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.pod.DisruptionBudget;
 import dev.redismaintenance.cluster.pod.PlacementMode;
 import dev.redismaintenance.cluster.pod.PodFacts;
-import dev.redismaintenance.cluster.view.RepairRecord;
+import dev.redismaintenance.cluster.view.PlacementRepairProgress;
 import dev.redismaintenance.ground.ApiClients;
 import dev.redismaintenance.ground.ControlPlane;
 import dev.redismaintenance.kubernetes.DryRunEvictionResult;
@@ -196,7 +196,10 @@ class ProtectionApiIT {
                         .isPresent());
     }
 
-    /** Does what the garbage collector and the StatefulSet controller do. */
+    /**
+     * Imitates a StatefulSet that is recreated without the operator's annotation while its pod keeps running. No
+     * garbage collector or StatefulSet controller runs here, so the test changes the pod's owner itself.
+     */
     private void recreateWithoutAnnotation() {
         pod().patch(PatchContext.of(PatchType.JSON_MERGE), "{\"metadata\":{\"ownerReferences\":null}}");
         admin.apps().statefulSets().inNamespace(namespace).withName("cache").delete();
@@ -639,20 +642,21 @@ class ProtectionApiIT {
         report();
         StoredProtectedCluster read = api.reports(namespace).getFirst();
         Kubernetes kubernetes = new Fabric8Kubernetes(account, informers);
-        RepairRecord record = RepairRecord.NONE.plus(
-                new RepairRecord.Attempt(true, new NodeId("a".repeat(40)), "run", Instant.EPOCH));
+        PlacementRepairProgress record = PlacementRepairProgress.NONE.plus(
+                new PlacementRepairProgress.Attempt(true, new NodeId("a".repeat(40)), "run", Instant.EPOCH));
 
         kubernetes.recordRepair(namespace, read, record);
 
         assertTrue(assertThrows(
-                        KubernetesException.class, () -> kubernetes.recordRepair(namespace, read, RepairRecord.NONE))
+                        KubernetesException.class,
+                        () -> kubernetes.recordRepair(namespace, read, PlacementRepairProgress.NONE))
                 .conflict());
         await().atMost(PATIENCE)
                 .until(() -> !kubernetes.repairRequests(namespace).isEmpty());
         report();
         assertEquals(
                 record, kubernetes.repairRequests(namespace).getFirst().report().repair());
-        kubernetes.recordRepair(namespace, api.reports(namespace).getFirst(), RepairRecord.NONE);
+        kubernetes.recordRepair(namespace, api.reports(namespace).getFirst(), PlacementRepairProgress.NONE);
         await().atMost(PATIENCE)
                 .until(() -> kubernetes.repairRequests(namespace).isEmpty());
     }

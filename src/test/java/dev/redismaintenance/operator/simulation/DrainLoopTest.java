@@ -8,7 +8,7 @@ import dev.redismaintenance.memory.Flavour;
 import dev.redismaintenance.memory.Timing;
 import dev.redismaintenance.memory.Topology;
 import dev.redismaintenance.operator.drains.Disruption;
-import dev.redismaintenance.operator.observe.RequestOrder;
+import dev.redismaintenance.operator.observe.MaintenanceOrder;
 import dev.redismaintenance.operator.resource.Children;
 import dev.redismaintenance.operator.resource.MaintenanceIntent;
 import dev.redismaintenance.operator.resource.ProgressReader;
@@ -155,7 +155,7 @@ class DrainLoopTest {
 
         long seconds = new Loop(namespace, Volumes.MOVABLE, LONGEST_DRAIN).patch("worker-1", 0);
 
-        assertTrue(seconds < RequestOrder.TURN.toSeconds(), seconds + " seconds");
+        assertTrue(seconds < MaintenanceOrder.TURN.toSeconds(), seconds + " seconds");
     }
 
     @Test
@@ -175,7 +175,7 @@ class DrainLoopTest {
 
         namespace.start(activities.evict(List.of("cache-3"), Activities.RETRY));
 
-        namespace.finishActivities((int) RequestOrder.TURN.toSeconds());
+        namespace.finishActivities((int) MaintenanceOrder.TURN.toSeconds());
     }
 
     private static final class Loop {
@@ -195,7 +195,8 @@ class DrainLoopTest {
                 }
             }
             namespace.watchedBy((resource, decision) -> {
-                // One maintenance of a pod can end in the second in which the next one begins.
+                // Record the pods' workers right now. The next maintenance of this pod can begin within the same
+                // second, so a check once per second would never see the pod outside a maintenance.
                 if (decision instanceof Decision.Act act && act.step() instanceof Step.EndPod) {
                     noteHomes();
                 }

@@ -3,7 +3,7 @@ package dev.redismaintenance.operator.simulation;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.redismaintenance.api.Mode;
-import dev.redismaintenance.operator.drains.Workload;
+import dev.redismaintenance.operator.drains.FailClosedWorkload;
 import dev.redismaintenance.operator.simulation.world.Activities;
 import dev.redismaintenance.operator.simulation.world.InMemoryKubernetes;
 import dev.redismaintenance.operator.simulation.world.SimulatedNamespace;
@@ -16,7 +16,8 @@ import org.junit.jupiter.api.Test;
  * simulated cluster.
  */
 class FailClosedTest {
-    private static final Set<Workload> CACHE = Set.of(new Workload(InMemoryKubernetes.NAMESPACE, "cache", true));
+    private static final Set<FailClosedWorkload> CACHE =
+            Set.of(new FailClosedWorkload(InMemoryKubernetes.NAMESPACE, "cache", true));
 
     private final SimulatedNamespace namespace = new SimulatedNamespace(
             SimulatedNamespace.pairs(0, 1, 1, 2, 2, 0), SimulatedNamespace.pairs(3, 4, 4, 5, 5, 3));

@@ -11,7 +11,7 @@ import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.memory.CallCounter;
 import dev.redismaintenance.memory.Topology;
 import dev.redismaintenance.operator.loop.MaintenanceLoop;
-import dev.redismaintenance.operator.memory.NamespaceDeletion;
+import dev.redismaintenance.operator.memory.NamespaceDeletionDetector;
 import dev.redismaintenance.operator.sdk.MissingPermissions;
 import dev.redismaintenance.operator.sdk.NodeMaintenanceReconciler;
 import dev.redismaintenance.operator.sdk.OperatorMetrics;
@@ -89,15 +89,15 @@ class RemovedByForceTest {
     @Test
     void that_its_namespace_ends_is_forgotten() throws KubernetesException {
         MaintenanceLoop loop = world.operator();
-        NamespaceDeletion endings = loop.memory().of(InMemoryKubernetes.NAMESPACE).of(resource).namespaceDeletion();
+        NamespaceDeletionDetector endings = loop.memory().of(InMemoryKubernetes.NAMESPACE).of(resource).namespaceDeletion();
         world.kubernetes.endNamespace();
         NodeMaintenance deleted = world.kubernetes.get("patch").orElseThrow();
         endings.detect(world.kubernetes, deleted, NOW);
-        assertTrue(endings.detect(world.kubernetes, deleted, NOW.plus(NamespaceDeletion.EVERY)));
+        assertTrue(endings.detect(world.kubernetes, deleted, NOW.plus(NamespaceDeletionDetector.EVERY)));
         loop.gone(InMemoryKubernetes.NAMESPACE, "patch");
         endings = loop.memory().of(InMemoryKubernetes.NAMESPACE).of(resource).namespaceDeletion();
         assertFalse(endings.skipRestoreIfEnding(deleted).getSpec().isSkipShardsRestore());
-        assertFalse(endings.detect(world.kubernetes, deleted, NOW.plus(NamespaceDeletion.EVERY.multipliedBy(3))),
+        assertFalse(endings.detect(world.kubernetes, deleted, NOW.plus(NamespaceDeletionDetector.EVERY.multipliedBy(3))),
                 "it is asked for the first time");
     }
 

@@ -22,8 +22,6 @@ class LoopReportTest {
         assertEquals(List.of(), violations(run(0, 10, 40)));
     }
 
-    
-
     @Test
     void one_slow_run_of_three_is_shown_and_does_not_fail() {
         LoopReport report = report(LoopCase.MOVABLE_0, run(0, 5, 20), run(0, 5, 50), run(0, 5, 18));

@@ -3,7 +3,7 @@ package dev.redismaintenance.tools.e2e;
 import dev.redismaintenance.api.ConditionStatus;
 import dev.redismaintenance.api.ProtectedCluster;
 import dev.redismaintenance.api.ProtectedClusterStatus;
-import dev.redismaintenance.cluster.view.RepairRecord;
+import dev.redismaintenance.cluster.view.PlacementRepairProgress;
 import dev.redismaintenance.ground.Waiting;
 import dev.redismaintenance.kubernetes.StoredProtectedCluster;
 import io.fabric8.kubernetes.api.model.Event;
@@ -146,7 +146,7 @@ record PlacementScenario(KubernetesClient client, Options options, PlacementCase
     }
 
     private void disturbSwaps(ScaleServers servers, WorkerPool pool) {
-        RepairRecord.Change first = awaitSwap(Optional.empty());
+        PlacementRepairProgress.Change first = awaitSwap(Optional.empty());
         OperatorFaults faults = new OperatorFaults(new OperatorPods(client, pool.all()), options.power());
         faults.kill(0);
         faults.kill(1);
@@ -165,15 +165,15 @@ record PlacementScenario(KubernetesClient client, Options options, PlacementCase
     }
 
     /**
-     * Waits until the operator has sent the first replica of a swap to its new shard. A swap that begins with the move
-     * {@code earlier} does not count.
+     * Waits until the operator is halfway through exchanging two replicas between their shards: the first has been
+     * reassigned, and the second has not. An exchange whose first move is {@code earlier} is ignored.
      */
-    private RepairRecord.Change awaitSwap(Optional<RepairRecord.Move> earlier) {
-        AtomicReference<Optional<RepairRecord.Change>> found = new AtomicReference<>();
+    private PlacementRepairProgress.Change awaitSwap(Optional<PlacementRepairProgress.Move> earlier) {
+        AtomicReference<Optional<PlacementRepairProgress.Change>> found = new AtomicReference<>();
         Polling.untilNothing("a swap", PATIENCE, () -> {
             found.set(reports().stream()
                     .flatMap(report -> StoredProtectedCluster.of(report).repair().change().stream())
-                    .filter(change -> change.phase() == RepairRecord.Phase.FIRST_SENT
+                    .filter(change -> change.phase() == PlacementRepairProgress.Phase.FIRST_SENT
                             && !earlier.equals(Optional.of(change.first())))
                     .findFirst());
             return found.get().isPresent() ? Optional.empty() : Optional.of("none has begun");

@@ -12,17 +12,21 @@ import java.util.stream.Stream;
 /** Checks {@link Rule#MESSAGES_ARE_CLEAR} for each refusal of the webhook, and for each maintenance that is not ready. */
 record MessagesAreClear(CaseRun run, WebhookAnswerLog refusals) implements Oracle {
 
-    /** The aim is 300 characters. The rest is room for the warning about a deletion, and for the reason. */
+    /**
+     * The most characters that an operator message may have, apart from its commands. The aim is 300, and the rest is
+     * room for additions such as a warning about deleting the pod.
+     */
     private static final int LONGEST = 350;
 
-    /** A shell command ends with the message, or with a full stop that stands apart. */
+    /** Matches a shell command in an operator message, up to " . " or the end of the message. */
     private static final Pattern SHELL_COMMAND = Pattern.compile("(for pod in |kubectl |printf %s).*?( \\. |$)");
 
-    private static final Pattern SERVER_COMMAND =
-            Pattern.compile("(on \\S+: )?CLUSTER (MEET \\S+ \\d+|(FORGET|REPLICATE) [0-9a-f]{40}|FAILOVER \\w+ on \\S+)|ACL SETUSER .*");
+    private static final Pattern SERVER_COMMAND = Pattern.compile(
+            "(on \\S+: )?CLUSTER (MEET \\S+ \\d+|(FORGET|REPLICATE) [0-9a-f]{40}|FAILOVER \\w+ on \\S+)|ACL SETUSER .*");
 
     /** Such a message is a report, which has to list every difference from the snapshot. */
-    private static final Pattern DIFFERENCES = Pattern.compile("not as recorded: |differs from the snapshot|Left in place: ");
+    private static final Pattern DIFFERENCES =
+            Pattern.compile("not as recorded: |differs from the snapshot|Left in place: ");
 
     private static final Pattern QUOTED_STATUS = Pattern.compile("NodeMaintenance \\S+ (is stalled|reports) ");
 

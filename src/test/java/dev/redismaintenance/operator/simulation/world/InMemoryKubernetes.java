@@ -16,14 +16,14 @@ import dev.redismaintenance.cluster.slots.Transfer;
 import dev.redismaintenance.cluster.view.Loan;
 import dev.redismaintenance.cluster.view.Placement;
 import dev.redismaintenance.cluster.view.SnapshotRequestList;
-import dev.redismaintenance.cluster.view.RepairRecord;
+import dev.redismaintenance.cluster.view.PlacementRepairProgress;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.LeaseState;
 import dev.redismaintenance.kubernetes.ManagingOperator;
 import dev.redismaintenance.kubernetes.PlannedWrite;
 import dev.redismaintenance.kubernetes.PodQuery;
-import dev.redismaintenance.kubernetes.Quota;
+import dev.redismaintenance.kubernetes.ResourceQuotaLimit;
 import dev.redismaintenance.kubernetes.PlacementRepairRequest;
 import dev.redismaintenance.kubernetes.StoredProtectedCluster;
 import dev.redismaintenance.memory.Pods;
@@ -609,8 +609,8 @@ public final class InMemoryKubernetes implements Kubernetes {
     }
 
     @Override
-    public synchronized List<Quota> quotas(String namespace) {
-        return configMapLimit.map(limit -> new Quota("objects", "configmaps", maps.size(), limit)).stream().toList();
+    public synchronized List<ResourceQuotaLimit> quotas(String namespace) {
+        return configMapLimit.map(limit -> new ResourceQuotaLimit("objects", "configmaps", maps.size(), limit)).stream().toList();
     }
 
     @Override
@@ -647,7 +647,7 @@ public final class InMemoryKubernetes implements Kubernetes {
     }
 
     @Override
-    public void recordRepair(String namespace, StoredProtectedCluster report, RepairRecord record) throws KubernetesException {
+    public void recordRepair(String namespace, StoredProtectedCluster report, PlacementRepairProgress record) throws KubernetesException {
         reports.orElseThrow().recordRepair(report, record);
     }
 }

@@ -3,7 +3,7 @@ package dev.redismaintenance.operator.simulation.world;
 import dev.redismaintenance.api.ProtectedClusterStatus;
 import dev.redismaintenance.api.ProtectedClusterStatus.ClusterCondition;
 import dev.redismaintenance.cluster.pod.PodFacts;
-import dev.redismaintenance.cluster.view.RepairRecord;
+import dev.redismaintenance.cluster.view.PlacementRepairProgress;
 import dev.redismaintenance.kubernetes.DryRunEvictionResult;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.OptedInWorkload;
@@ -41,7 +41,7 @@ public final class ProtectionReports implements ProtectedClusterApi {
     public final Set<String> annotationRemoved = new HashSet<>();
 
     public final Set<String> inherited = new HashSet<>();
-    /** The value of the annotation for the placement, by StatefulSet. */
+    /** Maps the name of a StatefulSet to the value of its annotation {@code redis-maintenance.dev/placement}. */
     public final Map<String, String> placement = new HashMap<>();
 
     public final List<String> probed = new ArrayList<>();
@@ -68,8 +68,8 @@ public final class ProtectionReports implements ProtectedClusterApi {
                 .toList();
     }
 
-    void recordRepair(StoredProtectedCluster report, RepairRecord record) throws KubernetesException {
-        RepairRecord stored = RepairRecordText.read(RepairRecordText.write(record));
+    void recordRepair(StoredProtectedCluster report, PlacementRepairProgress record) throws KubernetesException {
+        PlacementRepairProgress stored = RepairRecordText.read(RepairRecordText.write(record));
         if (!reports.replace(
                 report.name(),
                 report,
@@ -78,11 +78,11 @@ public final class ProtectionReports implements ProtectedClusterApi {
         }
     }
 
-    public RepairRecord record(String name) {
+    public PlacementRepairProgress record(String name) {
         return reports.get(name).repair();
     }
 
-    /** Starts the monitor of one more operator pod. */
+    /** Starts a {@link ProtectionMonitor}, which writes the ProtectedCluster resources as one operator pod would. */
     public ProtectionReports monitor(boolean webhook) {
         DrainSettings settings = new DrainSettings(
                 Set.of(DrainSettings.Trigger.values()),
@@ -100,7 +100,9 @@ public final class ProtectionReports implements ProtectedClusterApi {
         return this;
     }
 
-    /** From now on each operator pod has its own monitor, which dies with it. */
+    /**
+     * Makes each simulated operator process run its own {@link ProtectionMonitor}, which stops when the process dies.
+     */
     public ProtectionReports inEachProcess() {
         namespace.operators.reportTo(this);
         return this;

@@ -19,7 +19,7 @@ import dev.redismaintenance.memory.ClusterRouter;
 import dev.redismaintenance.memory.Pods;
 import dev.redismaintenance.memory.Timing;
 import dev.redismaintenance.memory.Topology;
-import dev.redismaintenance.operator.loop.LoopListener;
+import dev.redismaintenance.operator.loop.ReconciliationListener;
 import dev.redismaintenance.operator.loop.MaintenanceLoop;
 import dev.redismaintenance.operator.loop.OperatorSettings;
 import dev.redismaintenance.operator.loop.Pace;
@@ -76,7 +76,7 @@ public final class World {
     private boolean kept = true;
     private boolean marksLeaveService = true;
     private Runnable eachSecond = () -> { };
-    private LoopListener watcher = (resource, decision) -> { };
+    private ReconciliationListener watcher = (resource, decision) -> { };
     private Instant now = Instant.parse("2026-01-01T00:00:00Z");
 
     public World(Topology topology, Flavour flavour, Timing timing) {
@@ -142,7 +142,7 @@ public final class World {
     }
 
     /** From now on operators tell this one what they do. */
-    public World watchedBy(LoopListener one) {
+    public World watchedBy(ReconciliationListener one) {
         watcher = one;
         return this;
     }
