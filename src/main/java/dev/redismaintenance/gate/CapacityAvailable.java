@@ -55,7 +55,8 @@ final class CapacityAvailable implements Gate {
                 return Verdict.refused(CapacityAvailable, Bytes.text(all) + " of data must move, and no other primary is available: " + away
                         + ". Get them ready first");
             }
-            return Verdict.refused(CapacityAvailable, Bytes.text(all) + " of data must move, but there is no room for " + Bytes.text(missing)
+            return Verdict.refused(CapacityAvailable, Bytes.text(all) + " of data must move, but there is no room for "
+                    + (missing == all ? "it" : Bytes.text(missing))
                     + ". " + (rooms.isEmpty() ? "There is no other primary" : "Free memory: " + rooms)
                     + (unavailable.isEmpty() ? "" : ". Not available: " + Plural.some(unavailable.stream().map(Member::name).toList(), 2))
                     + ". Raise maxmemory or the memory limit"

@@ -38,7 +38,7 @@ class ConflictingMaintenancesTest {
                 GateName.NoOtherOperation,
                 answer(topology, "cache-0", "cache-1"),
                 "NodeMaintenance other",
-                "the shard of cache-0 (slots 0-");
+                "the shard of cache-0 too few copies");
     }
 
     @Test

@@ -116,8 +116,8 @@ class MovedPodTest {
     }
 
     /**
-     * Requests a dry run of a maintenance of cache-5, and checks the answer of the safety check that each shard keeps a
-     * copy. The answer shows whether the operator expects the worker of the shard's other copy to go down.
+     * Finds out whether the operator counts the worker with the primary of cache-5 as one that may be shut down. If it
+     * does, a dry run for the replica cache-5 is refused, because their shard would have no copy left.
      */
     private void assertRedundancyCheckOfLastCopy(GateAnswer expected) throws KubernetesException {
         world.kubernetes.apply("probe", "cache-5", spec -> spec.setDryRun(true));

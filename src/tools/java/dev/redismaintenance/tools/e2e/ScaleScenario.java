@@ -26,7 +26,7 @@ final class ScaleScenario {
 
     private static final Duration DRAIN_TIMEOUT = Duration.ofMinutes(3);
 
-    /** Servers that exist, and the state in which they were formed. */
+    /** The running Redis clusters of one trial, with their initial roles and slots. The next trial can reuse them. */
     private record Formed(ScaleLayout layout, ScaleServers servers, ScaleServers.State state) {}
 
     private final KubernetesClient client;

@@ -18,22 +18,22 @@ public enum Exemption {
     UPDATE_OF_CRASHED_POD_WITH_CLAIM(Rule.NEEDED_POD_STAYS),
 
     /**
-     * A deleted primary needs no handover if the webhook call has failed, or if an operator pod was down, frozen or
-     * locked out by another holder of its Lease in the last 15 seconds.
+     * A deleted primary may stop without a handover if the operator could not act. Either the webhook call has failed, or
+     * in the last 15 seconds an operator pod was down, frozen, or without the Lease that lets it change the cluster.
      */
     DELETION_WITHOUT_OPERATOR(Rule.DELETION_GETS_HANDOVER),
     /**
-     * A deleted primary needs no handover while a server has a fault, or within 15 seconds after a fault or a person
+     * A deleted primary may stop without a handover while a server has a fault, or within 15 seconds after a fault or a person
      * has changed the cluster.
      */
     DELETION_BESIDE_FAULT(Rule.DELETION_GETS_HANDOVER),
     /**
-     * A deleted primary needs no handover if it was elected so recently that Redis allows its shard no further
+     * A deleted primary may stop without a handover if it was elected so recently that Redis allows its shard no further
      * election. Valkey has no such rule.
      */
     REDIS_PAUSES_ELECTIONS(Rule.DELETION_GETS_HANDOVER),
     /**
-     * A deleted primary needs no handover if the webhook call ran out of time while another shard failed over. The
+     * A deleted primary may stop without a handover if the webhook call ran out of time while another shard failed over. The
      * operator has to wait for that failover, because two simultaneous failovers fail.
      */
     DELETION_BEHIND_FAILOVER(Rule.DELETION_GETS_HANDOVER),
