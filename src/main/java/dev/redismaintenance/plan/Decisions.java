@@ -5,7 +5,7 @@ import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.gate.GateName;
 import dev.redismaintenance.gate.Gates;
-import dev.redismaintenance.gate.GatePhase;
+import dev.redismaintenance.gate.SafetyCheckPhase;
 import dev.redismaintenance.gate.Moving;
 import dev.redismaintenance.gate.Question;
 import dev.redismaintenance.gate.Room;
@@ -62,7 +62,7 @@ public final class Decisions {
      * Empty when all gates passed that have a say at this moment, else the wait or the refusal. A wait comes first: what it waits for may
      * change the rest.
      */
-    public static Optional<Decision> blocked(GatePhase moment, List<Verdict> all, Reason whenRefused) {
+    public static Optional<Decision> blocked(SafetyCheckPhase moment, List<Verdict> all, Reason whenRefused) {
         List<Verdict> verdicts = moment.heard(all);
         Optional<Decision> wait = verdicts.stream().filter(v -> v.answer() == Verdict.Answer.Waiting).findFirst()
                 .map(v -> new Decision.Wait(v.gate() == GateName.NoOtherOperation ? Reason.WaitingForTurn : Reason.WaitingForViews,
@@ -75,7 +75,7 @@ public final class Decisions {
     /** The step, if the gates let it pass in this very situation. */
     public static Decision gated(Situation s, ClusterView after, UnavailableNodes away, Set<NodeId> touched, Step step, Reason reason, String message) {
         List<Verdict> verdicts = ask(s, after, away, touched, Map.of(), Optional.of(step));
-        return blocked(GatePhase.STEP, verdicts, Reason.GateRefused).orElseGet(() -> new Decision.Act(step, reason, message, verdicts));
+        return blocked(SafetyCheckPhase.STEP, verdicts, Reason.GateRefused).orElseGet(() -> new Decision.Act(step, reason, message, verdicts));
     }
 
     /** The node becomes a replica by a full copy that only the maintenance makes necessary: the primary must have room to fork for it. */
@@ -83,7 +83,7 @@ public final class Decisions {
         Step step = new Step.Replicate(node.id(), primary.id());
         List<Verdict> verdicts = ask(s, s.view().afterReplicate(node.id(), Optional.of(primary.id())), away, touched,
                 Map.of(primary.id(), Room.forFork(primary)), Optional.of(step));
-        return blocked(GatePhase.STEP, verdicts, Reason.GateRefused)
+        return blocked(SafetyCheckPhase.STEP, verdicts, Reason.GateRefused)
                 .orElseGet(() -> new Decision.Act(step, reason, message, verdicts));
     }
 

@@ -7,10 +7,10 @@ import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.Loan;
 import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.gate.GateName;
-import dev.redismaintenance.gate.GatePhase;
 import dev.redismaintenance.gate.Peer;
 import dev.redismaintenance.gate.ReplicationBacklogCheck;
 import dev.redismaintenance.gate.Room;
+import dev.redismaintenance.gate.SafetyCheckPhase;
 import dev.redismaintenance.gate.Verdict;
 import dev.redismaintenance.plan.ArrivingPods;
 import dev.redismaintenance.plan.AssumedOutages;
@@ -106,7 +106,7 @@ final class DemotionPlanner {
                         : new Decision.Refuse(Reason.NoEligibleReplica, noCandidateMessage(), verdicts);
                 // if the replica has restarted empty outside the cluster, only a person can help. Report that, instead
                 // of a wait for another maintenance
-                yield Decisions.blocked(GatePhase.NO_ELIGIBLE_REPLICA, verdicts, Reason.GateRefused)
+                yield Decisions.blocked(SafetyCheckPhase.NO_ELIGIBLE_REPLICA, verdicts, Reason.GateRefused)
                         .filter(gate ->
                                 gate.reason() != Reason.WaitingForTurn || own.reason() != Reason.ReplicaNotJoined)
                         .or(() -> Optional.of(own));
@@ -260,7 +260,7 @@ final class DemotionPlanner {
 
     private Optional<Decision> admitHandover(ClusterView before, Member replacement, Set<NodeId> touched) {
         return Decisions.blocked(
-                GatePhase.STEP,
+                SafetyCheckPhase.STEP,
                 Decisions.ask(
                         s,
                         before.afterHandover(target.id(), replacement.id()),

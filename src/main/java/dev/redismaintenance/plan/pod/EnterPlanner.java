@@ -6,7 +6,7 @@ import dev.redismaintenance.cluster.node.Setting;
 import dev.redismaintenance.cluster.pod.Mark;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.view.Member;
-import dev.redismaintenance.gate.GatePhase;
+import dev.redismaintenance.gate.SafetyCheckPhase;
 import dev.redismaintenance.gate.Verdict;
 import dev.redismaintenance.plan.ArrivingPods;
 import dev.redismaintenance.plan.AssumedOutages;
@@ -144,7 +144,7 @@ public final class EnterPlanner {
             return left;
         }
         return target.voter() ? new DemotionPlanner(s, request, target, departure).admit()
-                : Decisions.blocked(GatePhase.STEP, Decisions.ask(s, s.view(), departure.admission(request.scope()), departure.touched()),
+                : Decisions.blocked(SafetyCheckPhase.STEP, Decisions.ask(s, s.view(), departure.admission(request.scope()), departure.touched()),
                 Reason.GateRefused);
     }
 
@@ -304,8 +304,8 @@ public final class EnterPlanner {
             s.view().ownersOf(s.recorded().get().placement().shardSlots(node)).forEach(owner -> touched.add(owner.id()));
         }
         List<Verdict> verdicts = Decisions.ask(s, s.view(), departure.release(), AssumedOutages.withoutDown(s, touched));
-        List<Verdict> safety = GatePhase.IN_MAINTENANCE.heard(verdicts);
-        Optional<Decision> blocked = Decisions.blocked(GatePhase.IN_MAINTENANCE, verdicts, Reason.NoLongerSafe);
+        List<Verdict> safety = SafetyCheckPhase.IN_MAINTENANCE.heard(verdicts);
+        Optional<Decision> blocked = Decisions.blocked(SafetyCheckPhase.IN_MAINTENANCE, verdicts, Reason.NoLongerSafe);
         return switch (request.scope()) {
             case MACHINE -> blocked.orElseGet(() -> released(node, safety, verdicts));
             case PART -> blocked.map(d -> d instanceof Decision.Wait ? d

@@ -13,7 +13,7 @@ import dev.redismaintenance.cluster.view.Loan;
 import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.cluster.view.Placement;
 import dev.redismaintenance.cluster.view.Position;
-import dev.redismaintenance.gate.GatePhase;
+import dev.redismaintenance.gate.SafetyCheckPhase;
 import dev.redismaintenance.gate.Peer;
 import dev.redismaintenance.gate.Verdict;
 import dev.redismaintenance.plan.AutomaticRequest;
@@ -235,7 +235,7 @@ public final class LeavePlanner {
     private Optional<Decision> open() {
         if (!keepsRole()) {
             List<Verdict> verdicts = Decisions.ask(s, s.view(), s.awayWithoutTarget(), Set.of());
-            Optional<Decision> blocked = Decisions.blocked(GatePhase.OPENING, verdicts, Reason.GateRefused);
+            Optional<Decision> blocked = Decisions.blocked(SafetyCheckPhase.OPENING, verdicts, Reason.GateRefused);
             if (blocked.isPresent()) {
                 return blocked;
             }

@@ -1,7 +1,7 @@
 package dev.redismaintenance.plan.pod;
 
 import dev.redismaintenance.cluster.view.Placement;
-import dev.redismaintenance.gate.GatePhase;
+import dev.redismaintenance.gate.SafetyCheckPhase;
 import dev.redismaintenance.gate.Verdict;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Decisions;
@@ -50,8 +50,8 @@ public final class SnapshotPlanner {
             return Decisions.wait(Reason.WaitingForTurn, "pod " + request.podName() + " is in maintenance, or about to be. The snapshot "
                     + "is created when that is over");
         }
-        List<Verdict> verdicts = GatePhase.ADVANCE_SNAPSHOT.heard(Decisions.ask(s, s.view(), s.awayWithoutTarget(), Set.of()));
-        return Decisions.blocked(GatePhase.ADVANCE_SNAPSHOT, verdicts, Reason.GateRefused)
+        List<Verdict> verdicts = SafetyCheckPhase.ADVANCE_SNAPSHOT.heard(Decisions.ask(s, s.view(), s.awayWithoutTarget(), Set.of()));
+        return Decisions.blocked(SafetyCheckPhase.ADVANCE_SNAPSHOT, verdicts, Reason.GateRefused)
                 .orElseGet(() -> new Decision.Act(new Step.RecordSnapshot(wanted.name()),
                 Reason.RecordingSnapshot, "recording the state of pod " + request.podName() + " and its cluster in ConfigMap "
                         + wanted.name(), verdicts));

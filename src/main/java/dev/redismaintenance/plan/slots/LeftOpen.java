@@ -9,7 +9,7 @@ import dev.redismaintenance.cluster.slots.Transfer;
 import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.cluster.view.Position;
-import dev.redismaintenance.gate.GatePhase;
+import dev.redismaintenance.gate.SafetyCheckPhase;
 import dev.redismaintenance.gate.UnavailableNodes;
 import dev.redismaintenance.gate.Verdict;
 import dev.redismaintenance.plan.Decision;
@@ -62,7 +62,7 @@ public final class LeftOpen {
                     + "could not be completed yet. The operator tries again: " + f.message()));
         }
         List<Verdict> verdicts = Decisions.askForSlots(s, SlotPlan.of(transfers, Map.of()), away, touched);
-        return Decisions.blocked(GatePhase.FOREIGN_SLOTS_OPEN, verdicts, Reason.GateRefused)
+        return Decisions.blocked(SafetyCheckPhase.FOREIGN_SLOTS_OPEN, verdicts, Reason.GateRefused)
                 .or(() -> Optional.of(Decisions.act(new Step.MoveSlots(transfers), Reason.WaitingForTurn,
                 "completing a slot migration that someone else left unfinished: " + text(s, transfers))));
     }

@@ -9,7 +9,7 @@ import dev.redismaintenance.cluster.slots.SlotJob;
 import dev.redismaintenance.cluster.slots.Transfer;
 import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.cluster.view.Placement;
-import dev.redismaintenance.gate.GatePhase;
+import dev.redismaintenance.gate.SafetyCheckPhase;
 import dev.redismaintenance.gate.Room;
 import dev.redismaintenance.gate.Verdict;
 import dev.redismaintenance.plan.Decision;
@@ -275,7 +275,7 @@ public final class SlotsBack {
 
     private Optional<Decision> blocked(SlotRanges missing) {
         List<Verdict> verdicts = Decisions.askForSlots(s, plan(transfers(missing)), s.awayWithoutTarget(), Set.of(placement.node()));
-        return Decisions.blocked(GatePhase.STEP, verdicts, Reason.GateRefused);
+        return Decisions.blocked(SafetyCheckPhase.STEP, verdicts, Reason.GateRefused);
     }
 
     private SlotPlan plan(List<Transfer> transfers) {

@@ -14,7 +14,7 @@ import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.cluster.view.Placement;
 import dev.redismaintenance.gate.GateName;
-import dev.redismaintenance.gate.GatePhase;
+import dev.redismaintenance.gate.SafetyCheckPhase;
 import dev.redismaintenance.gate.Room;
 import dev.redismaintenance.gate.UnavailableNodes;
 import dev.redismaintenance.gate.Verdict;
@@ -84,7 +84,7 @@ public final class SlotsOut {
     public Optional<Decision> admit(UnavailableNodes away) {
         // what would refuse anyway does so before the servers are troubled with counting
         List<Verdict> before = Decisions.ask(s, emptied(), away, departure.touched());
-        Optional<Decision> uncounted = Decisions.blocked(GatePhase.SLOT_PLANNING, before, Reason.GateRefused).or(this::nobodyAble)
+        Optional<Decision> uncounted = Decisions.blocked(SafetyCheckPhase.SLOT_PLANNING, before, Reason.GateRefused).or(this::nobodyAble)
                 .or(() -> permissionsMissing(away)).or(this::count).or(this::librariesMissing);
         if (uncounted.isPresent()) {
             return uncounted;
@@ -102,7 +102,7 @@ public final class SlotsOut {
         }
         List<Verdict> verdicts = Decisions.askForSlots(s, SlotPlan.of(List.of(), Map.of()), away, departure.touched()).stream()
                 .filter(verdict -> verdict.gate() == GateName.CommandsPermitted).toList();
-        return Decisions.blocked(GatePhase.STEP, verdicts, Reason.GateRefused);
+        return Decisions.blocked(SafetyCheckPhase.STEP, verdicts, Reason.GateRefused);
     }
 
     /** The cluster when the node has no slots any more, wherever they are: it has one voter less. */
@@ -131,7 +131,7 @@ public final class SlotsOut {
 
     /** Slots without a place are the reason why the node would be left with a copy. */
     private static Optional<Decision> blocked(SlotPlan plan, List<Verdict> verdicts) {
-        return Decisions.blocked(plan.unplacedSlots().isEmpty() ? GatePhase.STEP : GatePhase.SLOT_PLANNING, verdicts, Reason.GateRefused);
+        return Decisions.blocked(plan.unplacedSlots().isEmpty() ? SafetyCheckPhase.STEP : SafetyCheckPhase.SLOT_PLANNING, verdicts, Reason.GateRefused);
     }
 
     private Optional<Decision> count() {
@@ -345,7 +345,7 @@ public final class SlotsOut {
     private List<Verdict> othersTurnIsOver(List<Verdict> verdicts) {
         SlotRanges ours = s.ours();
         boolean open = s.view().openSlots().stream().anyMatch(o -> o.source().equals(target.id()) && ours.contains(o.slot()));
-        return open ? GatePhase.OWN_SLOTS_OPEN.heard(verdicts) : verdicts;
+        return open ? SafetyCheckPhase.OWN_SLOTS_OPEN.heard(verdicts) : verdicts;
     }
 
     /** The slot that goes last: the one with the fewest bytes, none when it is the only one. */

@@ -238,7 +238,8 @@ class WaitingBeforeCopyingTest {
         List.of("cache-0", "cache-6").forEach(namespace.pods::withoutVolume);
         namespace.delete("cache-6");
         namespace.seconds(30);
-        // The other nodes remember the deleted cache-6 only as a replica of the node ID of cache-0. Restart cache-0 with
+        // The other nodes remember the deleted cache-6 only as a replica of the node ID of cache-0. Restart cache-0
+        // with
         // a new ID, so that nothing links cache-6 to its shard any more.
         namespace.start(activities.reboot("worker-0", 10));
         namespace.seconds(90);

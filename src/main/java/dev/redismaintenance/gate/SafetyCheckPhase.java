@@ -15,7 +15,7 @@ import java.util.Set;
  * Lists for each phase of a maintenance which safety checks ("gates") can block the next step. The operator always
  * evaluates and reports all checks. A new check blocks nothing until it is added to a phase here.
  */
-public enum GatePhase {
+public enum SafetyCheckPhase {
     /** Before a maintenance begins, and before each of its steps that changes the cluster. */
     STEP(ClusterHealthy, QuorumSafe, RedundancyKept, CapacityAvailable, CommandsPermitted, NoOtherOperation),
     /**
@@ -56,7 +56,7 @@ public enum GatePhase {
     @SuppressWarnings("ImmutableEnumChecker") // The set never leaves this class.
     private final Set<GateName> gates;
 
-    GatePhase(GateName first, GateName... others) {
+    SafetyCheckPhase(GateName first, GateName... others) {
         this.gates = EnumSet.of(first, others);
     }
 
