@@ -160,7 +160,8 @@ class ArchitectureTest {
 
     @Test
     void the_deciders_of_the_loop_make_no_call_and_change_no_memory() {
-        noClasses().that(simpleName("ClusterPlanner").or(simpleName("PodDecider")).or(simpleName("PodReleaseDecider")).or(simpleName("StepImpact"))
+        noClasses().that(simpleName("ClusterPlanner").or(simpleName("PodDecider")).or(simpleName("PodReleaseDecider"))
+                .or(simpleName("StepImpact"))
                         .or(simpleName("ProgressRecordCalculator")).or(simpleName("GiveUpPolicy")).or(simpleName("Supported"))
                         .or(simpleName("MaintenanceOrder")))
                 .should().dependOnClassesThat(resideInAnyPackage(room("operator.memory"), room("operator.underway"), room("server"))
@@ -171,7 +172,8 @@ class ArchitectureTest {
     /** The status is output. What a decision needs of the past is in the snapshot and in the record of the progress. */
     @Test
     void only_reports_the_rest_api_and_the_adapter_for_earlier_versions_read_a_status() {
-        Set<String> reports = Set.of("ReportedStatus", "ConditionList", "StatusQuote", "PodFindingsAnnotation", "PodHoldMessage", "MaintenanceLog",
+        Set<String> reports = Set.of("ReportedStatus", "ConditionList", "StatusQuote", "PodFindingsAnnotation", "PodHoldMessage",
+                "MaintenanceLog",
                 "ReconciliationListener",
                 "PodStatusReporter", "WorkerStatusReporter", "ErrorReporter", "StatusWriteThrottle", "ClusterReportLoop", "DryRunWrites");
         List<String> readers = CLASSES.that(not(resideInAnyPackage(room("api"), room("rest"), room("operator.report")))).stream()
@@ -182,8 +184,10 @@ class ArchitectureTest {
 
     @Test
     void hold_release_and_failing_closed_do_not_depend_on_who_has_asked_for_a_maintenance() {
-        Set<String> deciders = Set.of("ReleasePlanner", "DeletionCost", "ReadyConditionGuard", "PodReleaseDecider", "DrainablePodVerifier", "PodReleaseObserver",
-                "StoppedPodFinder", "PodsWithoutMaintenance", "DrainableLabeler", "EvictionAndUpdatePolicy", "FailClosedMode", "FailClosedWorkloadFinder");
+        Set<String> deciders = Set.of("ReleasePlanner", "DeletionCost", "ReadyConditionGuard", "PodReleaseDecider",
+                "DrainablePodVerifier", "PodReleaseObserver",
+                "StoppedPodFinder", "PodsWithoutMaintenance", "DrainableLabeler", "EvictionAndUpdatePolicy", "FailClosedMode",
+                "FailClosedWorkloadFinder");
         List<JavaClass> found = CLASSES.stream().filter(type -> deciders.contains(type.getSimpleName())).toList();
         assertEquals(deciders.size(), found.size());
         assertEquals(List.of(), found.stream().flatMap(type -> type.getCodeUnitAccessesFromSelf().stream())
@@ -192,7 +196,8 @@ class ArchitectureTest {
 
     private static boolean readsOrigin(JavaAccess<?> access) {
         String owner = access.getTargetOwner().getSimpleName();
-        return owner.startsWith("Automatic") || owner.equals("AbsentServerObserver") || !owner.equals(access.getOriginOwner().getSimpleName())
+        return owner.startsWith("Automatic") || owner.equals("AbsentServerObserver")
+                || !owner.equals(access.getOriginOwner().getSimpleName())
                 && Set.of("automatic", "isAutomaticRoot", "origin", "requestedBy", "forUpdate").contains(access.getName());
     }
 

@@ -201,7 +201,8 @@ final class OperatorBeans {
     @Singleton
     PassQueueRunner passes(KubernetesClient client, OperatorMetrics metrics, MaintenanceLoop loop, ExtraMetadata extra,
                       @ConfigProperty(name = "quarkus.operator-sdk.concurrent-reconciliation-threads") int threads) {
-        return new PassQueueRunner(loop, client, metrics, new MissingPermissions(new Fabric8Kubernetes(client, extra), loop.memory()), threads);
+        return new PassQueueRunner(loop, client, metrics, new MissingPermissions(new Fabric8Kubernetes(client, extra), loop.memory()),
+                threads);
     }
 
     /** In place of the extension's own, for {@link WithoutMaxInterval}. */

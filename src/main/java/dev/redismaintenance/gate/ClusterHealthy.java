@@ -90,7 +90,8 @@ final class ClusterHealthy implements Gate {
                 .flatMap(lost -> view.replicasOf(lost.id()).stream().filter(Member::reachable)
                         .max(Comparator.comparingLong(m -> m.report().orElseThrow().replication().offset())).stream())
                 .map(replica -> "CLUSTER FAILOVER " + (majority ? "FORCE" : "TAKEOVER") + " on " + replica.name()).sorted().toList();
-        return commands.isEmpty() ? "" : ". If their files are lost, accept the older data of a replica: " + some(commands);
+        return commands.isEmpty() ? "" : ". If their files are lost and no replica is elected, accept a replica's older data: "
+                + some(commands);
     }
 
     private static String cannotWrite(Member m) {

@@ -29,8 +29,7 @@ final class NoOtherOperation implements Gate {
                     + ". The maintenance waits until they have arrived");
         }
         if (!others.takeovers().isEmpty()) {
-            return Verdict.waiting(NoOtherOperation,
-                    text(others.takeovers().getFirst()));
+            return Verdict.waiting(NoOtherOperation, text(others.takeovers().getFirst()));
         }
         Optional<String> conflict = ConflictingMaintenances.of(question);
         if (conflict.isPresent()) {

@@ -159,7 +159,10 @@ public final class Room {
         return cannotSend(source, forFork(source));
     }
 
-    /** Returns whether the server lacks the memory to send slots atomically: for the fork, or on Redis for the {@link ReplicationBacklogCheck}. */
+    /**
+     * Returns whether the server lacks the memory to send slots atomically: for the fork, or on Redis for the
+     * {@link ReplicationBacklogCheck}.
+     */
     public static boolean onlyKeyByKey(Member source, KeyLoss allowed) {
         boolean startsBacklog = source.report().filter(report -> report.way() == MoveWay.ATOMIC_FROM_TARGET).isPresent();
         return cannotFork(source).isPresent() || (startsBacklog && ReplicationBacklogCheck.doesNotFit(source, allowed).isPresent());

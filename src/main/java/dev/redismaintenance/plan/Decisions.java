@@ -75,7 +75,8 @@ public final class Decisions {
     /** The step, if the gates let it pass in this very situation. */
     public static Decision gated(Situation s, ClusterView after, UnavailableNodes away, Set<NodeId> touched, Step step, Reason reason, String message) {
         List<Verdict> verdicts = ask(s, after, away, touched, Map.of(), Optional.of(step));
-        return blocked(SafetyCheckPhase.STEP, verdicts, Reason.GateRefused).orElseGet(() -> new Decision.Act(step, reason, message, verdicts));
+        return blocked(SafetyCheckPhase.STEP, verdicts, Reason.GateRefused)
+                .orElseGet(() -> new Decision.Act(step, reason, message, verdicts));
     }
 
     /** The node becomes a replica by a full copy that only the maintenance makes necessary: the primary must have room to fork for it. */

@@ -18,8 +18,8 @@ public record DrainActivity(Map<DrainTarget, Demand> demands, Map<String, Wherea
         /** Nobody has tried to evict a pod yet. At most a taint on the worker announces the drain. */
         ANNOUNCEMENT,
         /**
-         * The draining tool has given up and uncordoned the worker. The maintenance has copied no data, so the operator
-         * can quickly prepare the worker again.
+         * The draining tool has uncordoned the worker, but may try again later. The maintenance has copied no data and
+         * is cheap to repeat, so it lets another drain go first.
          */
         PAUSE,
         /** Single pods are evicted while their worker stays in service. */

@@ -4,8 +4,8 @@ import java.util.Optional;
 
 /**
  * Why a maintenance is where it is: the reasons of the {@code Ready} condition, each with the sentence that explains it and the
- * {@link HoldPurpose} that it justifies. One that can delay a maintenance also says what to do about it; {@code docs/reference/reasons.md} lists
- * these.
+ * {@link HoldPurpose} that it justifies. One that can delay a maintenance also says what to do about it;
+ * {@code docs/reference/reasons.md} lists these.
  */
 public enum Reason {
     // starting

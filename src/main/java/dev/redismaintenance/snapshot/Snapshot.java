@@ -58,7 +58,8 @@ public record Snapshot(String name, Optional<String> kind, String podLabel, Stri
     /** Returns the stored requests, or else the one that took the snapshot. A copy that a person made under another name has none. */
     public List<SnapshotRequestList.Entry> requests() {
         return placement.filter(p -> name(p.podName(), p.activation()).equals(name))
-                .map(p -> record.requests().isEmpty() ? List.of(SnapshotRequestList.Entry.on(p.activation(), p.machine())) : record.requests())
+                .map(p -> record.requests().isEmpty() ? List.of(SnapshotRequestList.Entry.on(p.activation(), p.machine()))
+                        : record.requests())
                 .orElse(List.of());
     }
 

@@ -105,8 +105,10 @@ public final class RunningOperator implements AutoCloseable {
                 Duration.ofSeconds(15));
         DrainSettings settings = new DrainSettings(Set.of(DrainSettings.Trigger.values()), Duration.ofSeconds(5),
                 Optional.of(new DrainSettings.Webhook(Duration.ofMinutes(6), Set.of())));
-        AutomaticMaintenanceReconciler drains = new AutomaticMaintenanceReconciler(started.port, started.loop.memory(), settings, Clock.systemUTC());
-        DrainCheckScheduler checks = new DrainCheckScheduler(new InformerPodsAndWorkers(started.informers), drains, started.loop.memory(), waiting -> { });
+        AutomaticMaintenanceReconciler drains = new AutomaticMaintenanceReconciler(started.port, started.loop.memory(), settings,
+                Clock.systemUTC());
+        DrainCheckScheduler checks = new DrainCheckScheduler(new InformerPodsAndWorkers(started.informers), drains, started.loop.memory(),
+                waiting -> { });
         started.timer.every(Duration.ofMillis(300), "the check for drains", checks::check);
         return started;
     }

@@ -43,8 +43,10 @@ class ReasonsDocTest {
                 GeneratedDocs.table("condition", "True means", EnumSentences.of(ConditionType.class)),
                 "## Reasons of `Ready`",
                 "`kubectl get rnm` prints them as the phase. `Stalled=True` has the same reason when manual action is required.",
-                "A message gives one next step, and this table has the other ways out. To set a field of an automatic maintenance, patch the",
-                "NodeMaintenance of its worker or pod: `kubectl patch rnm NAME -n NAMESPACE --type=merge -p '{\"spec\":{\"demoteNode\":false}}'`.",
+                "A message gives one next step, and this table has the other ways out. To set a field of an automatic maintenance, "
+                        + "patch the",
+                "NodeMaintenance of its worker or pod: `kubectl patch rnm NAME -n NAMESPACE --type=merge -p "
+                        + "'{\"spec\":{\"demoteNode\":false}}'`.",
                 "The last column says what the webhook [protects](holds.md#what-is-held) by holding a pod for this reason.",
                 "",
                 reasons(),

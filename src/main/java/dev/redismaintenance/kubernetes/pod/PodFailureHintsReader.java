@@ -21,8 +21,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Reads {@link PodFailureHints} from a pod. Only the failures of init containers and of containers that may be the server count, because other
- * containers do not keep the server from answering. Secrets are named, but not read.
+ * Reads {@link PodFailureHints} from a pod. Only the failures of init containers and of containers that may be the server count,
+ * because other containers do not keep the server from answering. Secrets are named, but not read.
  */
 public final class PodFailureHintsReader {
     private static final String CRASH_LOOP = "CrashLoopBackOff";

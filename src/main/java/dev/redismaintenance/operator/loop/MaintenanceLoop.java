@@ -87,16 +87,19 @@ public final class MaintenanceLoop {
         this.readyMonitor = new ReadyConditionMonitor(kubernetes, servers, questions);
         this.passwords = new CredentialRefresher(discovery);
         SlotCountCache counts = new SlotCountCache(slotWork, executor, clock, COUNT_PATIENCE);
-        this.preview = new DrainPreview(new DrainPreviewObserver.Sources(kubernetes, servers, discovery, counts, settings.evictions()), emptyMemory,
+        this.preview = new DrainPreview(new DrainPreviewObserver.Sources(kubernetes, servers, discovery, counts, settings.evictions()),
+                emptyMemory,
                 clock);
         this.errors = new ErrorReporter(kubernetes, clock, () -> stopping);
         ShardSubscriberDisconnector subscribers = new ShardSubscriberDisconnector(kubernetes, servers);
         PlacementRepairReconciler repairs = new PlacementRepairReconciler(new PlacementRepairObserver(kubernetes, discovery),
                 new PlacementRepairStepRunner(kubernetes, servers, subscribers, listener), pace);
-        PodPlanExecutor pods = new PodPlanExecutor(kubernetes, runner, new StaleClientFinder(kubernetes, servers, clock, settings.waitForClients()),
+        PodPlanExecutor pods = new PodPlanExecutor(kubernetes, runner,
+                new StaleClientFinder(kubernetes, servers, clock, settings.waitForClients()),
                 subscribers, leases, readyMonitor, listener, pace);
         PodClassifier classifier = new PodClassifier(kubernetes, discovery);
-        this.clusters = new ClusterPass(new PodDecisionInputReader(kubernetes, new PodReleaseObserver(kubernetes, observer, classifier), pace),
+        this.clusters = new ClusterPass(new PodDecisionInputReader(kubernetes, new PodReleaseObserver(kubernetes, observer, classifier),
+                pace),
                 new StaleCacheCheck(kubernetes), pods, () -> new PodEvictor(kubernetes, settings.evictions(), listener, clock), repairs,
                 settings);
         this.workers = new WorkerLoop(kubernetes,

@@ -19,7 +19,8 @@ public record OperatorSettings(boolean overrideGates, boolean healRestartedClust
         this(overrideGates, healRestartedClusters, snapshotsKept, new EvictionSettings(rescheduleTimeout, deleteAfterRefusal),
                 Duration.ofSeconds(waitForClientsSeconds));
         if (waitForClientsSeconds < 0 || waitForClientsSeconds > ClientWait.LONGEST_SECONDS) {
-            throw new IllegalArgumentException("operator.waitForClientsSeconds (REDIS_MAINTENANCE_WAIT_FOR_CLIENTS_SECONDS) is " + waitForClientsSeconds
+            throw new IllegalArgumentException("operator.waitForClientsSeconds (REDIS_MAINTENANCE_WAIT_FOR_CLIENTS_SECONDS) is "
+                    + waitForClientsSeconds
                     + ": set it to a number from 0 to " + ClientWait.LONGEST_SECONDS);
         }
     }

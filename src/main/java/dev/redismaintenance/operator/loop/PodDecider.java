@@ -201,7 +201,8 @@ final class PodDecider {
         String byHand = Reunion.byHand(situation);
         return new Decision.Refuse(
                 Reason.Scattered,
-                "the servers returned with new addresses and lost contact. Set operator.healRestartedClusters=true in the operator's chart, or connect them by hand"
+                "the servers returned with new addresses and lost contact. Set operator.healRestartedClusters=true in the operator's "
+                        + "chart, or connect them by hand"
                         + (byHand.isEmpty() ? "" : ": " + byHand),
                 planned.gates());
     }

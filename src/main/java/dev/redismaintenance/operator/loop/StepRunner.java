@@ -48,7 +48,8 @@ public record StepRunner(Kubernetes kubernetes, Servers servers, OperatorMemory 
             case Step.UpdateRecord _ -> records.update(seen.live().orElseThrow());
             case Step.LeaveRecord _ -> records.leave(seen.live().orElseThrow(), request.uid());
             case Step.RecordSnapshot s ->
-                    kubernetes.createSnapshot(namespace, s.name(), SnapshotMap.REQUESTED, PodSnapshotWriter.placement(seen.asked(), seen, now));
+                    kubernetes.createSnapshot(namespace, s.name(), SnapshotMap.REQUESTED,
+                            PodSnapshotWriter.placement(seen.asked(), seen, now));
             case Step.WriteMark s -> kubernetes.mark(namespace, request.podName(), s.mark());
             case Step.RemoveMark _ -> kubernetes.unmark(namespace, request.podName());
             case Step.RecordLoan s ->

@@ -269,7 +269,8 @@ final class MemberSearch {
         Optional<Reach.Controller> controller = silent.reach().controller();
         around = controller;
         Predicate<PodFacts> sibling = p -> controller.isPresent() && p.reach().controller().equals(controller);
-        Predicate<PodFacts> lists = p -> report(p.name()).filter(r -> r.rows().stream().anyMatch(row -> UnreachablePodMatcher.names(row, silent)))
+        Predicate<PodFacts> lists = p -> report(p.name())
+                .filter(r -> r.rows().stream().anyMatch(row -> UnreachablePodMatcher.names(row, silent)))
                 .isPresent();
         Predicate<PodFacts> member = p -> report(p.name()).filter(r -> !r.alone()).isPresent();
         Predicate<PodFacts> likely = p -> !p.reach().ignored() && !p.reach().ofMachine() && (p.reach().listening().server()

@@ -48,8 +48,8 @@ import org.slf4j.LoggerFactory;
  * <li>All other pods are ignored: nothing listens there, or no server in cluster mode, or one that belongs to no cluster. So is a stopped
  * server whose pod has no data, unless it is of a known cluster.</li>
  * </ol>
- * The annotation that {@link UnlistedPodMessages} names settles the second case for a pod that nothing connects with a cluster. A pod that does
- * not listen on the requested port may be of another cluster, so it is asked again with its own settings.
+ * The annotation that {@link UnlistedPodMessages} names settles the second case for a pod that nothing connects with a cluster. A pod
+ * that does not listen on the requested port may be of another cluster, so it is asked again with its own settings.
  */
 public final class PodClassifier {
     private static final Logger LOG = LoggerFactory.getLogger(PodClassifier.class);
@@ -207,7 +207,8 @@ public final class PodClassifier {
             }
             if (a.stopped()) {
                 boolean held = resource.requestedBy().isPresent();
-                troubles.computeIfPresent(a.pod().name(), (pod, trouble) -> UnlistedPodMessages.stopped(trouble, resource.namespace(), pod, held));
+                troubles.computeIfPresent(a.pod().name(),
+                        (pod, trouble) -> UnlistedPodMessages.stopped(trouble, resource.namespace(), pod, held));
             }
         }
         return found;
@@ -287,7 +288,8 @@ public final class PodClassifier {
             } else if (a.hasNothingToLose()) {
                 found.ignored().add(pod);
             } else if (blind || !judged && reticent.stream().anyMatch(r -> mayShareCluster(a, r, complete))) {
-                String why = "it does not answer, and " + (blind ? "no cluster node of the namespace answers either" : "may be a cluster node");
+                String why = "it does not answer, and "
+                        + (blind ? "no cluster node of the namespace answers either" : "may be a cluster node");
                 found.unreachable(pod, why + refusalOfAlike(a.pod(), all).orElse(a.blame()));
             } else if (!judged && ofSilentCluster(a, all, isProtected(resource, a.pod()))) {
                 found.unreachable(pod, "it does not answer, nor do other pods like it, so they may form a cluster" + a.blame());

@@ -140,7 +140,8 @@ public final class WorkerPodRehearser {
                         pod,
                         new Trouble(
                                 Reason.NodeUnreachable,
-                                "it does not answer, and it may be a node that the cluster misses. Bring its server back; this shows the cause: kubectl describe pod "
+                                "it does not answer, and it may be a node that the cluster misses. Bring its server back; this shows "
+                                        + "the cause: kubectl describe pod "
                                         + pod + " -n " + e.namespace()));
             }
         }

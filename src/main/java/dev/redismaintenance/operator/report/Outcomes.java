@@ -25,7 +25,8 @@ public record Outcomes(List<PodFindingsAnnotation.Entry> entries) {
 
     static Outcomes of(NodeMaintenance worker, List<NodeMaintenance> children) {
         Stream<PodFindingsAnnotation.Entry> ended = children.stream().flatMap(child -> ended(child, child.getStatus()).stream());
-        Stream<PodFindingsAnnotation.Entry> all = Stream.concat(PodFindingsAnnotation.of(worker, ConditionType.Restored, WORST_FIRST).stream(), ended);
+        Stream<PodFindingsAnnotation.Entry> all =
+                Stream.concat(PodFindingsAnnotation.of(worker, ConditionType.Restored, WORST_FIRST).stream(), ended);
         return new Outcomes(MaintenanceIntent.wants(worker) ? List.of() : PodFindingsAnnotation.firstOfEachPod(all));
     }
 
@@ -34,7 +35,8 @@ public record Outcomes(List<PodFindingsAnnotation.Entry> entries) {
     }
 
     Finding worst() {
-        return entries.stream().map(PodFindingsAnnotation.Entry::reason).min(Comparator.comparing(WORST_FIRST::indexOf)).orElse(Finding.AsRecorded);
+        return entries.stream().map(PodFindingsAnnotation.Entry::reason).min(Comparator.comparing(WORST_FIRST::indexOf))
+                .orElse(Finding.AsRecorded);
     }
 
     String told() {
@@ -51,7 +53,8 @@ public record Outcomes(List<PodFindingsAnnotation.Entry> entries) {
         return Children.owner(child, all)
                 .filter(worker -> !MaintenanceIntent.wants(worker))
                 .map(worker -> PodFindingsAnnotation.stored(worker).stream().filter(e -> WORST_FIRST.contains(e.reason())).toList())
-                .map(noted -> PodFindingsAnnotation.isFull(noted) || noted.stream().anyMatch(e -> e.pod().equals(child.getSpec().getPodName())))
+                .map(noted -> PodFindingsAnnotation.isFull(noted)
+                        || noted.stream().anyMatch(e -> e.pod().equals(child.getSpec().getPodName())))
                 .orElse(true);
     }
 

@@ -74,7 +74,8 @@ public final class Children {
     }
 
     public static boolean ownedBy(NodeMaintenance child, NodeMaintenance owner) {
-        return !MaintenanceIntent.hasNodeName(child) && Optional.ofNullable(child.getMetadata().getOwnerReferences()).orElse(List.of()).stream()
+        return !MaintenanceIntent.hasNodeName(child)
+                && Optional.ofNullable(child.getMetadata().getOwnerReferences()).orElse(List.of()).stream()
                 .filter(o -> Boolean.TRUE.equals(o.getController())).map(OwnerReference::getUid).anyMatch(owner.getMetadata().getUid()::equals);
     }
 
@@ -89,7 +90,8 @@ public final class Children {
      * restored from a backup is known by its name. It keeps these pods, so that they do not return while it creates their new resources.
      */
     public static boolean lacksOwner(NodeMaintenance child, List<NodeMaintenance> all) {
-        boolean forWorker = !annotation(child, OWNER).isEmpty() || AutomaticMaintenance.is(child) && !AutomaticMaintenance.ofSinglePod(child);
+        boolean forWorker = !annotation(child, OWNER).isEmpty()
+                || AutomaticMaintenance.is(child) && !AutomaticMaintenance.ofSinglePod(child);
         if (!forWorker || MaintenanceIntent.hasNodeName(child) || child.isMarkedForDeletion() || owner(child, all).isPresent()) {
             return false;
         }
@@ -148,7 +150,8 @@ public final class Children {
     public static NodeMaintenance told(NodeMaintenance child, NodeMaintenance owner) {
         NodeMaintenance fresh = Serialization.clone(child);
         NodeMaintenanceSpec spec = spec(owner.getSpec(), child.getSpec().getPodName());
-        spec.setDryRun(MaintenanceIntent.wants(owner) ? owner.getSpec().isDryRun() : child.getSpec().isDryRun() || MaintenanceIntent.dryRun(owner));
+        spec.setDryRun(MaintenanceIntent.wants(owner) ? owner.getSpec().isDryRun()
+                : child.getSpec().isDryRun() || MaintenanceIntent.dryRun(owner));
         if (!spec.isSkipShardsRestore()) {
             spec.setSnapshotName(child.getSpec().getSnapshotName());
         }

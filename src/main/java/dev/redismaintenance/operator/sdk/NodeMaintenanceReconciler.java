@@ -41,7 +41,8 @@ public final class NodeMaintenanceReconciler implements Reconciler<NodeMaintenan
     private final InformerLifecycleEventSource informers;
     private final SharedTimer timer;
 
-    public NodeMaintenanceReconciler(MaintenanceLoop loop, PassQueueRunner passes, InformerLifecycleEventSource informers, SharedTimer timer) {
+    public NodeMaintenanceReconciler(MaintenanceLoop loop, PassQueueRunner passes, InformerLifecycleEventSource informers,
+            SharedTimer timer) {
         this.loop = loop;
         this.passes = passes;
         this.informers = informers;

@@ -146,7 +146,7 @@ public final class Reunion {
     private Decision await(List<Member> silent, String what) {
         String meetings = byHand(s);
         String byHand = meetings.isEmpty() ? "" : " connect the others by hand: " + meetings
-                + ". If no replica is elected then, run CLUSTER FAILOVER FORCE on one";
+                + ". If a shard then elects no replica, run CLUSTER FAILOVER FORCE on one";
         List<String> lost = silent.stream().flatMap(m -> podWithAnotherId(m).stream()).sorted().toList();
         if (!lost.isEmpty()) {
             return Decisions.refuse(Reason.Scattered, "the servers have lost contact, and these primaries have lost their disks: "
@@ -331,9 +331,5 @@ public final class Reunion {
     /** Where the others reach it. */
     private static Optional<String> ip(Member m) {
         return Membership.announced(m).or(() -> m.pod().flatMap(PodFacts::ip));
-    }
-
-    private String names(Set<NodeId> group) {
-        return group.stream().map(s.view()::nameOf).sorted().collect(Collectors.joining(", "));
     }
 }

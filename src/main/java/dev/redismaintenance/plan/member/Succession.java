@@ -80,7 +80,8 @@ public final class Succession {
         if (unelected.isPresent()) {
             // a replica that has restarted since its last contact with the primary never stands for election (clusterHandleSlaveFailover)
             return Decisions.wait(Reason.IdentityLost, differs + ". It lost its disk, so a replica has to take over its slots. "
-                    + "If none is elected, restore its files, or accept the older data of a replica with CLUSTER FAILOVER FORCE on " + unelected.get().name());
+                    + "If none is elected, restore its files, or accept the older data of a replica with CLUSTER FAILOVER FORCE on "
+                    + unelected.get().name());
         }
         Optional<String> alive = alive(old);
         return alive.isPresent() ? Decisions.wait(Reason.IdentityLost, differs + ". It lost its disk, and takes the place of the old ID "

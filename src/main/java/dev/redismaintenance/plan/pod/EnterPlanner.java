@@ -46,7 +46,8 @@ import java.util.stream.Stream;
  * cluster as it is and as it will be, and a way to give up the slots.</li>
  * <li>Take the snapshot, unless one is there.</li>
  * <li>Close: mark the pod, and keep the server from changing shards. Re-asserted whenever it is found missing (a restart loses both; since
- *     when is then as was noted before). The server can always be promoted: it may be the last copy of its shard ({@link UnplannedPromotion}).</li>
+ *     when is then as was noted before). The server can always be promoted: it may be the last copy of its shard
+ * ({@link UnplannedPromotion}).</li>
  * <li>While no server can be read, the cause is told and nothing else is decided. A {@link StaleImportCanceller} is cancelled.</li>
  * <li>Bring servers together again that all came back at new addresses ({@link Reunion}).</li>
  * <li>Bring the node back into the cluster, or make it tell its right address, where it came back changed. Finish slots that are half-way,
@@ -144,7 +145,8 @@ public final class EnterPlanner {
             return left;
         }
         return target.voter() ? new DemotionPlanner(s, request, target, departure).admit()
-                : Decisions.blocked(SafetyCheckPhase.STEP, Decisions.ask(s, s.view(), departure.admission(request.scope()), departure.touched()),
+                : Decisions.blocked(SafetyCheckPhase.STEP,
+                        Decisions.ask(s, s.view(), departure.admission(request.scope()), departure.touched()),
                 Reason.GateRefused);
     }
 
@@ -207,7 +209,8 @@ public final class EnterPlanner {
     }
 
     private Optional<Decision> unreadable() {
-        return s.trouble().filter(cause -> s.view().blind()).map(cause -> Decisions.refuse(cause.reason(), "no server of the cluster can be read: " + cause.message()));
+        return s.trouble().filter(cause -> s.view().blind())
+                .map(cause -> Decisions.refuse(cause.reason(), "no server of the cluster can be read: " + cause.message()));
     }
 
     private Optional<Decision> stopMoves() {

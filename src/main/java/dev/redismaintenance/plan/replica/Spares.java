@@ -30,7 +30,8 @@ import java.util.stream.Collectors;
  * replicas to leave their shards ({@code cluster-allow-replica-migration}). It can serve the shard,
  * and the primary could follow it ({@link TakeoverChecks}). It has room for the shard, and the primary has room to fork for the copy; so has the
  * primary to which it returns ({@link Room}). What another maintenance has lent is not lent again: it goes home when that one ends.
- * It loses no function library by the copy ({@link SpareFunctionLibraries}), and lacks nothing that the shard needs ({@link TakeoverMismatches}).
+ * It loses no function library by the copy ({@link SpareFunctionLibraries}), and lacks nothing that the shard needs
+ * ({@link TakeoverMismatches}).
  * Those without any mismatch first, then empty primaries, then one whose machine is neither cordoned nor asked for, another machine
  * than the primary's, another zone, then by id.
  */

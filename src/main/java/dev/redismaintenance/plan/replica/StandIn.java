@@ -119,7 +119,8 @@ public final class StandIn {
                     spare.name() + " becomes a replica of " + source.name()));
         }
         return spare.inSync() ? Optional.empty()
-                : Optional.of(BrokenReplicationLink.await(s.view(), spare, source, spare.name() + " is not in sync with " + source.name() + " yet"));
+                : Optional.of(BrokenReplicationLink.await(s.view(), spare, source, spare.name() + " is not in sync with " + source.name()
+                        + " yet"));
     }
 
     private Set<NodeId> touched(NodeId spare) {

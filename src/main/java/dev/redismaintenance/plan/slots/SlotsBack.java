@@ -170,12 +170,14 @@ public final class SlotsBack {
         Member node = s.target().orElseThrow();
         return s.view().ownersOf(missing).stream().flatMap(giver -> obstacle(giver, node).stream()).findFirst()
                 .map(why -> node.name() + " " + why)
-                .or(() -> node.role() == Role.REPLICA && standIn(node).isEmpty() ? FunctionLibraryRestorer.wouldBeLost(node) : Optional.empty())
+                .or(() -> node.role() == Role.REPLICA && standIn(node).isEmpty() ? FunctionLibraryRestorer.wouldBeLost(node)
+                        : Optional.empty())
                 .map(why -> Decisions.refuse(Reason.CannotRestore, why + ". Fix this, or set skipShardsRestore: true"));
     }
 
     private Optional<String> obstacle(Member giver, Member node) {
-        return hasOnlyOurs(giver) ? TakeoverMismatches.obstacle(giver, node) : TakeoverMismatches.obstacleBesideOwnSlots(s.view(), giver, node);
+        return hasOnlyOurs(giver) ? TakeoverMismatches.obstacle(giver, node)
+                : TakeoverMismatches.obstacleBesideOwnSlots(s.view(), giver, node);
     }
 
     private boolean hasOnlyOurs(Member primary) {

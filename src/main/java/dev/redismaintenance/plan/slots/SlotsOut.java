@@ -131,7 +131,8 @@ public final class SlotsOut {
 
     /** Slots without a place are the reason why the node would be left with a copy. */
     private static Optional<Decision> blocked(SlotPlan plan, List<Verdict> verdicts) {
-        return Decisions.blocked(plan.unplacedSlots().isEmpty() ? SafetyCheckPhase.STEP : SafetyCheckPhase.SLOT_PLANNING, verdicts, Reason.GateRefused);
+        return Decisions.blocked(plan.unplacedSlots().isEmpty() ? SafetyCheckPhase.STEP : SafetyCheckPhase.SLOT_PLANNING, verdicts,
+                Reason.GateRefused);
     }
 
     private Optional<Decision> count() {

@@ -33,8 +33,8 @@ import java.util.Optional;
  * closed.</li>
  * <li>Where the target has no room for all of them and the order allows it, their keys are deleted ({@link KeyDropper}) and the slots go
  * empty: filled to the brim, a target that evicts nothing would refuse what clients write.</li>
- * <li>Stopped, no room, a target that lacks {@link Libraries} of the source, or {@link TargetReplicationWait} that stay behind: the open group is
- * finished, no other is opened.</li>
+ * <li>Stopped, no room, a target that lacks {@link Libraries} of the source, or {@link TargetReplicationWait} that stay behind: the
+ * open group is finished, no other is opened.</li>
  * <li>When all have arrived, {@link StrayCopies} are deleted.</li>
  * </ol>
  * Properties:

@@ -41,6 +41,7 @@ public final class SlotCount {
     /** The names of the function libraries. */
     static Set<String> libraries(Line line) throws ServerException {
         Reply reply = Answers.reply(line, FunctionListParser.NAMES);
-        return new TreeSet<>(FunctionListParser.digests(reply).orElseThrow(() -> Answers.unexpected(line, FunctionListParser.NAMES, reply)).keySet());
+        return new TreeSet<>(FunctionListParser.digests(reply)
+                .orElseThrow(() -> Answers.unexpected(line, FunctionListParser.NAMES, reply)).keySet());
     }
 }

@@ -92,7 +92,8 @@ class DrainOutputTest {
                             "HandingOver: failing over the shard of cache-0 (slots 0-5460) to cache-3",
                             "InMaintenance: pod cache-0 owns no slot and every shard is served elsewhere; the worker may be serviced",
                             "InMaintenance: pod cache-4 owns no slot and every shard is served elsewhere; the worker may be serviced",
-                            "InMaintenance: worker worker-0 may be serviced: 2 protected pods cache-0, cache-4 are in maintenance; it is cordoned"),
+                            "InMaintenance: worker worker-0 may be serviced: 2 protected pods cache-0, cache-4 are in maintenance; it "
+                                    + "is cordoned"),
                     log.shown());
         }
     }

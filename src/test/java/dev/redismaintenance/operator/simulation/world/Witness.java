@@ -246,7 +246,8 @@ public final class Witness implements ReconciliationListener {
         if (!MaintenanceIntent.wants(resource) && !resource.getSpec().getTakeSnapshot().isEmpty()) {
             said.ifPresent(c -> begun.remove(uid));
         }
-        boolean ended = !MaintenanceIntent.wants(resource) && ready(status).getStatus() == ConditionStatus.True && !ready(status).getReason()
+        boolean ended = !MaintenanceIntent.wants(resource) && ready(status).getStatus() == ConditionStatus.True
+                && !ready(status).getReason()
                 .equals(Reason.SnapshotRecorded.name());
         Optional<Placement> was = ended ? Optional.ofNullable(begun.remove(uid)) : Optional.empty();
         require(was.isEmpty() || ConditionList.tellsTheEnd(ready(status)), who + "it had begun");
