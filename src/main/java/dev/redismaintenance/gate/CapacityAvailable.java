@@ -55,8 +55,7 @@ final class CapacityAvailable implements Gate {
                 return Verdict.refused(CapacityAvailable, Bytes.text(all) + " of data must move, and no other primary is available: " + away
                         + ". Get them ready first");
             }
-            return Verdict.refused(CapacityAvailable, Bytes.text(all) + " of data must move, but there is no room for "
-                    + (missing == all ? "it" : Bytes.text(missing))
+            return Verdict.refused(CapacityAvailable, Bytes.text(all) + " of data must move, but there is no room for " + Bytes.text(missing)
                     + ". " + (rooms.isEmpty() ? "There is no other primary" : "Free memory: " + rooms)
                     + (unavailable.isEmpty() ? "" : ". Not available: " + Plural.some(unavailable.stream().map(Member::name).toList(), 2))
                     + ". Raise maxmemory or the memory limit"
@@ -89,7 +88,7 @@ final class CapacityAvailable implements Gate {
 
     private static String wayOfCaches(KeyLoss allowed) {
         return switch (allowed) {
-            case NONE -> ". For a cache, set allowKeyLoss: Evict, which loses keys";
+            case NONE -> ". To accept lost keys, set allowKeyLoss: Evict";
             case EVICTED -> ". To move the slots without their keys, set allowKeyLoss: Drop";
             case DROPPED -> "";
         };

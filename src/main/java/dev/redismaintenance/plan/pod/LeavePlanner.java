@@ -209,8 +209,9 @@ public final class LeavePlanner {
         if (s.target().filter(Member::reachable).isEmpty()) {
             return Optional.of(s.trouble().filter(t -> !t.passes())
                     .map(t -> Decisions.refuse(t.reason(), RefusingServer.explained(s, t)))
-                    .orElseGet(() -> Decisions.wait(Reason.WaitingForPod, "pod " + request.podName() + " does not answer yet"
-                            + s.trouble().map(t -> ": " + PodText.continuing(request.podName(), t.message())).orElse(""))));
+                    .orElseGet(() -> Decisions.wait(Reason.WaitingForPod, "pod " + request.podName() + s.trouble()
+                            .map(t -> " is not back yet: " + PodText.continuing(request.podName(), t.message()))
+                            .orElse(" does not answer yet"))));
         }
         return Optional.empty();
     }

@@ -147,7 +147,7 @@ class LeavePlannerTest {
     void a_pod_that_is_not_back_is_waited_for() {
         Story story = Story.of(SMALL, "cache-0").enters();
         story.cluster().kill("cache-0");
-        story.off().tick(8).waits(Reason.WaitingForPod, "cache-0 does not answer yet");
+        story.off().tick(8).waits(Reason.WaitingForPod, "cache-0 is not back yet");
         story.cluster().restart("cache-0");
         story.leaves().isAsBefore();
     }

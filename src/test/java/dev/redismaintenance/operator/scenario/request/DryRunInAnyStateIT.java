@@ -135,7 +135,7 @@ class DryRunInAnyStateIT {
         freeze("cache-2");
         asked();
         told("asked", Reason.Planned, "status.plan has ");
-        told("held", Reason.WaitingForPod, "cache-2 does not answer yet");
+        told("held", Reason.WaitingForPod, "cache-2 is not back yet");
     }
 
     @Test

@@ -121,7 +121,8 @@ class LeaveRefusalsIT {
         try {
             maintenances.await("patch", "told", m -> ConditionList.find(m.getStatus().getConditions(), ConditionType.Ready)
                     .filter(c -> c.getReason().equals(Reason.WaitingForPod.name())).map(Condition::getMessage)
-                    .filter(told -> told.contains("pod cache-1: container server waits: CrashLoopBackOff; its log says why: kubectl logs"))
+                    .filter(told -> told.contains("pod cache-1 is not back yet: container server waits: CrashLoopBackOff; "
+                            + "its log says why: kubectl logs"))
                     .isPresent());
         } finally {
             Files.write(file, good);

@@ -466,7 +466,7 @@ class RefusalsIT {
     void another_primary_in_maintenance_and_no_majority_without_this_one() {
         maintenances.on("first", "cache-1");
         maintenances.awaitReady("first", Reason.InMaintenance);
-        refused("cache-2", Reason.ReplicaAway, "cache-5", "NodeMaintenance first", "demoteNode: false");
+        refused("cache-2", Reason.ReplicaAway, "cache-5", "NodeMaintenance first", "End the maintenance");
         refused(new RedisCluster[] {cache}, "cache-2", spec -> spec.setDemoteNode(false), Reason.GateRefused, "QuorumSafe", "1 of 2",
                 "2 are needed", "cache-4");
     }
