@@ -50,7 +50,6 @@ class WorkersTogetherTest {
     void the_second_of_two_workers_with_a_common_shard_waits_and_names_the_shard() {
         SimulatedNamespace namespace = new SimulatedNamespace(COMMON_SHARD);
         Activities activities = new Activities(namespace);
-        String slots = namespace.cluster("cache").servers.slots("cache-0").toString();
         Activity held = activities.drainAgainstBudget("worker-0");
         namespace.start(held);
         namespace.within(20, "the first worker is released", () -> namespace.isReleased("worker-0"));
@@ -62,7 +61,7 @@ class WorkersTogetherTest {
                 .condition("worker-1", ConditionType.Ready)
                 .orElseThrow(() -> new AssertionError("the second worker has no maintenance\n" + namespace));
         assertEquals(Reason.WaitingForTurn.name(), ready.getReason(), ready.getMessage());
-        assertTrue(ready.getMessage().contains("shard of") && ready.getMessage().contains(slots), ready.getMessage());
+        assertTrue(ready.getMessage().contains("the shard of cache-3 too few copies"), ready.getMessage());
 
         namespace.cancel(held);
         namespace.start(activities.drain("worker-0"));
