@@ -53,8 +53,7 @@ public final class Succession {
         String differs = "pod " + podName + " has the node ID " + now.brief() + " instead of " + old.brief();
         Optional<String> unreadable = Membership.cause(s);
         if (unreadable.isPresent()) {
-            return Decisions.refuse(Reason.IdentityLost, "pod " + podName + " has a new node ID, and no other node of the cluster answers"
-                    + unreadable.get());
+            return Decisions.refuse(Reason.IdentityLost, "no other node of the cluster answers" + unreadable.get());
         }
         if (ChangesByOthers.gaveNewId(s)) {
             return Decisions.act(new Step.RecordSuccessor(now), Reason.TakingItsPlace,
