@@ -112,6 +112,13 @@ final class Asking {
         return this;
     }
 
+    /** The maintenance that asks is for this pod. */
+    Asking about(String pod) {
+        moving = new Moving(moving.incoming(), moving.unplaced(), moving.ours(), moving.left(), KeyLoss.NONE, Map.of(),
+                Optional.of(cluster().id(pod)));
+        return this;
+    }
+
     Asking begun() {
         begun = true;
         return this;

@@ -42,6 +42,14 @@ class QuorumSafeTest {
     }
 
     @Test
+    void the_maintenance_of_the_worker_is_advised_only_if_all_voters_that_go_are_on_that_worker() {
+        Topology shared = Topology.of(3, 1, 0).onMachine("worker-0", "cache-0", "cache-1");
+        Says.refuses(QuorumSafe, Asking.of(shared).about("cache-0").gone("cache-0").answerOf(gate), "Use nodeName");
+        Says.refuses(QuorumSafe, Asking.of(shared).about("cache-0").gone("cache-0", "cache-2").answerOf(gate),
+                "End the other maintenance first");
+    }
+
+    @Test
     void a_voter_that_is_down_still_counts_in_the_quorum() {
         Asking asking = Asking.of(Topology.of(3, 0, 0));
         asking.cluster().kill("cache-1");
