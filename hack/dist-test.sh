@@ -65,8 +65,8 @@ expect "the krew manifest has the archive's sum" "$(sha256sum <"$dist/$plugin" |
 expect "the krew manifest has the archive's address" "${DIST_URL:+${DIST_URL%/}/}$plugin" "$(values uri <$dist/rladmin.yaml)"
 
 expect "the SBOM describes this version" "$version" "$(jq -r .metadata.component.version $dist/sbom.json)"
-expect "the SBOM lists what is shipped, and no library of the tests" jedis \
-  "$(jq -r '.components[].name | select(. == "jedis" or . == "awaitility")' $dist/sbom.json)"
+expect "the SBOM lists what is shipped, and no library of the tests or the build" jedis \
+  "$(jq -r '.components[].name | select(. == "jedis" or . == "awaitility" or . == "qute-core")' $dist/sbom.json)"
 if [ -f $dist/image.tar ]; then
   expect "the image's archive has the image's name" "$image" \
     "$(tar -xOf $dist/image.tar index.json | jq -r '.manifests[].annotations["org.opencontainers.image.ref.name"]')"

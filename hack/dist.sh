@@ -60,7 +60,7 @@ build() {
     IMAGE_NAME=$repository:$tag IMAGE_TAR=$out/image.tar hack/image.sh ||
       die "the image was not built; DIST_IMAGE=false leaves it out, and make push then needs Docker"
   else
-    "${mvn[@]}" -q -Dmaven.test.skip=true package cyclonedx:makeBom
+    hack/package.sh
   fi
   cp target/sbom.json "$out/"
 }

@@ -8,7 +8,6 @@
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 . hack/common.sh
-mvn=${MVN:-mvn -B}
 stage=target/image
 version=$(project_version)
 name=${IMAGE_NAME:-redis-maintenance-operator:$version}
@@ -16,7 +15,7 @@ tar=${IMAGE_TAR:-target/image.tar}
 
 # The base comes first: where it cannot be made, no minute is spent on the rest.
 [ -n "${IMAGE_BASE:-}" ] || hack/rootfs.sh "$stage/rootfs"
-$mvn -q -DskipTests package cyclonedx:makeBom dependency:build-classpath -Dmdep.outputFile=target/image.classpath -Dmdep.includeScope=test
+hack/package.sh
 
 # The cache of layers tells files apart by name and time, and all have one time here: it would give those of the last image.
 rm -rf "$stage/app" "$stage/cache"
