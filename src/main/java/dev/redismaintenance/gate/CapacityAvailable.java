@@ -56,7 +56,7 @@ final class CapacityAvailable implements Gate {
                         + ". Get them ready first");
             }
             return Verdict.refused(CapacityAvailable, Bytes.text(all) + " of data must move, but there is no room for " + Bytes.text(missing)
-                    + ". " + (rooms.isEmpty() ? "There is no other primary" : "Free memory: " + rooms)
+                    + ". " + (rooms.isEmpty() ? "There is no other primary" : "Room left: " + rooms)
                     + (unavailable.isEmpty() ? "" : ". Not available: " + Plural.some(unavailable.stream().map(Member::name).toList(), 2))
                     + ". Raise maxmemory or the memory limit"
                     + wayOfCaches(allowed));

@@ -64,7 +64,7 @@ final class ClusterHealthy implements Gate {
             // The other primaries report cluster_state:fail only because of those that have failed.
             List<Member> failed = down.stream().filter(m -> m.failing() || m.problem().isPresent()).toList();
             return Verdict.refused(ClusterHealthy, "primaries with slots are not healthy: " + withCause(failed.isEmpty() ? down : failed)
-                    + ". Repair them first" + promotions(view));
+                    + ". Repair these primaries first" + promotions(view));
         }
         List<Member> full = view.voters().filter(m -> !question.begun() && m.diskTrouble().isPresent())
                 .filter(m -> question.after().member(m.id()).filter(Member::voter).isPresent()).toList();

@@ -82,7 +82,7 @@ public record Peer(String name, String podName, Optional<NodeId> node, Optional<
 
     /** Returns the clause that tells another maintenance why it waits. */
     public String goesFirst() {
-        return request() + (is(Is.BARE_DRAIN) ? "" : " (pod " + podName() + ")") + " goes first";
+        return request() + (is(Is.BARE_DRAIN) || name.equals(podName()) ? "" : " (pod " + podName() + ")") + " goes first";
     }
 
     public boolean wants() {

@@ -81,8 +81,7 @@ record EvictionConstraintsReader(Kubernetes kubernetes, MaintenanceRequest self)
                     kubernetes, self.namespace(), self.requestedBy().isPresent());
             Optional<DrainForecast> held =
                     self.isOfSinglePod() ? budgets.of(worker, pod) : budgets.of(worker, List.of(pod));
-            return held.map(
-                    why -> why.hold("no data is copied for pod " + pod.name() + " yet, because " + why.message()));
+            return held.map(why -> why.hold("no data is moved yet, because " + why.message()));
         } catch (KubernetesException e) {
             e.unlessForbidden();
             return Optional.empty();

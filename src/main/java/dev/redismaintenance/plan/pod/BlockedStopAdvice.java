@@ -105,9 +105,15 @@ final class BlockedStopAdvice {
                 .or(() -> down.stream()
                         .filter(pod -> includeManualRepair)
                         .findFirst()
-                        .map(pod -> "Pod " + pod.name()
-                                + " is down. Bring its server back; this shows the cause: kubectl describe pod "
-                                + pod.name() + namespace));
+                        .map(pod -> comeback(pod) + " this shows the cause: kubectl describe pod " + pod.name()
+                                + namespace));
+    }
+
+    /** A server whose container runs may only be slow to start, which is normal in a rolling update. */
+    private static String comeback(PodFacts pod) {
+        return pod.reach().started().isPresent()
+                ? "Wait for the server in pod " + pod.name() + ". If it stays down,"
+                : "Pod " + pod.name() + " is down. Bring its server back;";
     }
 
     /**

@@ -8,6 +8,7 @@ import dev.redismaintenance.cluster.node.Setting;
 import dev.redismaintenance.cluster.pod.InServiceGate;
 import dev.redismaintenance.cluster.pod.Mark;
 import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.text.MessageText;
 import dev.redismaintenance.cluster.text.PodText;
 import dev.redismaintenance.cluster.view.Loan;
 import dev.redismaintenance.cluster.view.Member;
@@ -26,6 +27,7 @@ import dev.redismaintenance.plan.Request;
 import dev.redismaintenance.plan.MaintenanceScope;
 import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.Step;
+import dev.redismaintenance.plan.Trouble;
 import dev.redismaintenance.plan.member.Membership;
 import dev.redismaintenance.plan.member.Reunion;
 import dev.redismaintenance.plan.member.Succession;
@@ -210,10 +212,16 @@ public final class LeavePlanner {
             return Optional.of(s.trouble().filter(t -> !t.passes())
                     .map(t -> Decisions.refuse(t.reason(), RefusingServer.explained(s, t)))
                     .orElseGet(() -> Decisions.wait(Reason.WaitingForPod, "pod " + request.podName() + s.trouble()
-                            .map(t -> " is not back yet: " + PodText.continuing(request.podName(), t.message()))
+                            .map(t -> " is not back yet: " + PodText.continuing(request.podName(), whyNotBack(t)))
                             .orElse(" does not answer yet"))));
         }
         return Optional.empty();
+    }
+
+    /** A server that starts or stops refuses connections. Advice on the connection settings would mislead then. */
+    private String whyNotBack(Trouble trouble) {
+        boolean startsOrStops = s.pod().filter(pod -> pod.reach().started().isPresent() && (!pod.ready() || pod.terminating())).isPresent();
+        return startsOrStops ? MessageText.withNextStep(trouble.message(), "Wait until the pod is ready") : trouble.message();
     }
 
     private Optional<Decision> mend() {

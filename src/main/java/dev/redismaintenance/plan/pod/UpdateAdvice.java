@@ -13,6 +13,7 @@ import dev.redismaintenance.plan.CliCommand;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Situation;
+import dev.redismaintenance.plan.Step;
 import dev.redismaintenance.plan.replica.BrokenReplicationLink;
 import java.time.Instant;
 import java.util.Comparator;
@@ -40,6 +41,12 @@ final class UpdateAdvice {
     }
 
     private static Decision withCommands(Decision decision, Situation s) {
+        // CLUSTER MEET has no effect on a server that the others do not trust, so the step repeats until a person acts
+        // (measured on Valkey 9.1). The step is kept, because different authorities can also trust each other.
+        if (decision instanceof Decision.Act act && act.step() instanceof Step.Meet) {
+            return new Decision.Act(
+                    act.step(), act.reason(), authority(s.view()).orElse(act.message()), act.gates());
+        }
         // Only the pod that blocks the update shows the advice. The pods that wait behind it do not repeat it.
         if (!decision.holds() || WITHOUT_ADVICE.contains(decision.reason())) {
             return decision;
@@ -146,7 +153,7 @@ final class UpdateAdvice {
         return updated.map(newest -> servers(view, m -> BrokenReplicationLink.authoritiesDiffer(m, newest)))
                 .filter(outdated -> !outdated.isEmpty())
                 .map(outdated -> updated.get().name()
-                        + " has a new certificate authority, which the other servers do not trust. "
+                        + " has a new certificate authority, and has not rejoined the cluster. "
                         + (outdated.stream().anyMatch(UpdateAdvice::demandsCertificate)
                                 ? keepCertificate(updated.get())
                                 : reload(outdated)));

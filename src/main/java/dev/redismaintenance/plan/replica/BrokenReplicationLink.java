@@ -38,8 +38,8 @@ public final class BrokenReplicationLink {
         String prefix = PrimaryLogin.prefix(replica);
         return cause(replica, primary)
                 .map(why -> ". " + why)
-                .orElse(". If that lasts, check the log of pod " + replica.name() + ", and its " + prefix + "auth and "
-                        + prefix + "user");
+                .orElse(". That is normal for some seconds. If it lasts, check the log of pod " + replica.name()
+                        + ", and its " + prefix + "auth and " + prefix + "user");
     }
 
     public static boolean isDown(Member replica, Member primary) {

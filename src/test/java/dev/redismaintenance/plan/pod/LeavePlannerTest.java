@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.SlotRanges;
 import dev.redismaintenance.cluster.node.Setting;
+import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.memory.Flavour;
 import dev.redismaintenance.memory.Maintenance;
 import dev.redismaintenance.memory.Simulation;
@@ -14,8 +15,10 @@ import dev.redismaintenance.memory.Timing;
 import dev.redismaintenance.memory.Topology;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Reason;
+import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.Step;
 import dev.redismaintenance.plan.Story;
+import dev.redismaintenance.plan.Trouble;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -150,6 +153,25 @@ class LeavePlannerTest {
         story.off().tick(8).waits(Reason.WaitingForPod, "cache-0 is not back yet");
         story.cluster().restart("cache-0");
         story.leaves().isAsBefore();
+    }
+
+    @Test
+    void a_server_that_starts_gets_no_advice_on_its_connection() {
+        Story story = Story.of(SMALL, "cache-0");
+        story.pods().template("v1");
+        story.enters().off();
+        Optional<PodFacts> ready = story.pods().find("cache-0");
+        story.pods().notReady("cache-0");
+        Optional<PodFacts> starting = story.pods().find("cache-0");
+        story.cluster().kill("cache-0");
+        assertEquals("pod cache-0 is not back yet: it refuses connections. Check the port", whileRefusing(story, ready));
+        assertEquals("pod cache-0 is not back yet: it refuses connections. Wait until the pod is ready", whileRefusing(story, starting));
+    }
+
+    private static String whileRefusing(Story story, Optional<PodFacts> pod) {
+        Situation seen = story.situation();
+        Trouble refused = new Trouble(Reason.NodeUnreachable, "it refuses connections. Check the port");
+        return LeavePlanner.decide(seen.with(seen.subject().in(pod).with(refused)), story.maintenance().request()).message();
     }
 
     @Test

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  */
 final class DeadlockCheck {
     private static final Pattern MAINTENANCE = Pattern.compile(
-            "(?:(?<=after )|(?=NodeMaintenance \\S+ \\(pod \\S+\\) goes first))NodeMaintenance ([a-z0-9-]+)");
+            "(?:(?<=after )|(?=NodeMaintenance \\S+ (?:\\(pod \\S+\\) )?goes first))NodeMaintenance ([a-z0-9-]+)");
     private static final Pattern CLOSED_POD = Pattern.compile(
             "([a-z0-9-]+)(?: \\(\\d+ of \\d+\\))? cannot take over from \\S+ yet: it is in maintenance");
     /**

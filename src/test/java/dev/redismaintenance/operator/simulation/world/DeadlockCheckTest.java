@@ -11,7 +11,8 @@ import dev.redismaintenance.cluster.pod.Mark;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class DeadlockCheckTest {
     private final DeadlockCheck circles = new DeadlockCheck();
@@ -26,13 +27,14 @@ class DeadlockCheckTest {
         return m;
     }
 
-    @Test
-    void a_primary_that_waits_for_a_closed_replica_which_waits_for_it_is_a_circle() {
+    @ParameterizedTest
+    @ValueSource(strings = {" (pod cache-3)", ""})
+    void a_primary_that_waits_for_a_closed_replica_which_waits_for_it_is_a_circle(String pod) {
         List<NodeMaintenance> all = List.of(
                 saying("n2-cache-3", "cache-0 cannot take over from cache-3 yet: it is in maintenance"),
                 saying(
                         "n2-cache-0",
-                        "NodeMaintenance n2-cache-3 (pod cache-3) goes first, because it changes this cluster too"));
+                        "NodeMaintenance n2-cache-3" + pod + " goes first, because it changes this cluster too"));
         Map<String, Mark> marks = Map.of("cache-0", new Mark("n2-cache-0", "", "", "snapshot", false));
 
         for (int pass = 0; pass < 10; pass++) {
