@@ -237,7 +237,7 @@ record AdviceSteps(HoldSteps steps) {
             Polling.untilNothing(
                     "the wait for the budget",
                     TIMEOUT,
-                    () -> Optional.of(status.get()).filter(s -> !s.contains("the drain waits")));
+                    () -> Optional.of(status.get()).filter(s -> !s.contains("kubectl patch pdb")));
             Advice.follow(status.get());
             drain.join();
         } finally {
