@@ -237,7 +237,8 @@ final class BlockedStopAdvice {
                         .map(replica -> "The update takes no further replica until " + replica.name()
                                 + " has a copy of its shard");
             case PRIMARY_CRASH ->
-                Optional.of("Do not delete " + pod + ": " + DeletionCostText.of(s, DeletionCost.PRIMARY_CRASH));
+                Optional.of("Do not delete " + pod + ": "
+                        + MessageText.cause(DeletionCostText.of(s, DeletionCost.PRIMARY_CRASH)));
             case VOLUME -> Optional.of("Keep the volume of " + pod + ": it may hold the last copy of a shard");
             case WRITES -> Optional.of("Deleting " + pod + " now would stop the writes of its shard");
             case ELECTION -> Optional.of("Deleting " + pod + " now can lose data");
