@@ -128,8 +128,8 @@ public record Recorded(String snapshot, Placement placement, List<Loan> loans, b
     public boolean isInOtherShard(Loan loan, ClusterView view) {
         NodeId node = placement.node();
         SlotRanges served = SlotRanges.union(servedShards(loan));
-        // a node that was empty has no recorded shard, so only its present one tells where the spare belongs
-        Optional<NodeId> present = view.primaryOf(node).map(Member::id).filter(id -> served.isEmpty());
+        // a node that was empty has no recorded shard, so its present shard also tells where the spare belongs
+        Optional<NodeId> present = view.primaryOf(node).map(Member::id).filter(id -> placement.shardSlots(node).isEmpty());
         return view.member(loan.spare()).flatMap(Member::primary).filter(id -> !id.equals(node) && !present.equals(Optional.of(id)))
                 // a spare that was down when the slots moved could not be pinned, and follows the last slot by itself
                 .filter(id -> transfers.stream().noneMatch(transfer -> transfer.to().equals(id)))

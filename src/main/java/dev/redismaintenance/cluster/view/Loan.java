@@ -9,7 +9,7 @@ import java.util.Optional;
  *
  * @param former the primary it replicated before; empty when it was an empty primary
  * @param libraries the names of the function libraries that it had as an empty primary
- * @param serves the primary that it is lent to, if the snapshot has the node in another shard: the node was a lent spare itself
+ * @param serves the primary that it is lent to, if the snapshot has the node in another shard or in none: the node was a lent spare itself
  * @param returning the operator sends it home. It is an empty primary for a moment then, and nobody else has detached it
  */
 public record Loan(NodeId spare, Optional<NodeId> former, List<String> libraries, Optional<NodeId> serves, boolean returning) {

@@ -78,10 +78,14 @@ final class Spares {
                 .map(m -> new Loan(m.id(), m.primary(), SpareFunctionLibraries.toRestore(m), foreignPrimary()));
     }
 
-    /** Returns the primary if its shard is not the one that the snapshot has for the node. */
+    /** Returns the primary if the snapshot has the node in another shard, or in none: the node is then a borrowed spare itself. */
     private Optional<NodeId> foreignPrimary() {
         return recorded.map(Recorded::placement).map(placement -> placement.shardSlots(placement.node()))
-                .filter(shard -> !shard.isEmpty() && !shard.intersects(primary.slots())).map(shard -> primary.id());
+                .filter(shard -> !shard.intersects(primary.slots()) && (!shard.isEmpty() || !isOwnNode(primary))).map(shard -> primary.id());
+    }
+
+    private boolean isOwnNode(Member member) {
+        return recorded.filter(r -> r.placement().node().equals(member.id())).isPresent();
     }
 
     /** May a node that was lent before serve this primary: does it already, or could it still be chosen? */
