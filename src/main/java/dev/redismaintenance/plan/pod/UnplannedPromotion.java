@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Detects that a node was promoted during its maintenance, and waits for the failed primary.
@@ -50,12 +51,13 @@ public final class UnplannedPromotion {
 
     /**
      * Makes a manual maintenance wait for the failed primary whose place this node has taken. Returns empty if the node
-     * was not promoted, or the waiting time is over. An automatic maintenance waits elsewhere, as for any absent
+     * was not promoted, the former primary has left the cluster, or the waiting time is over. An automatic maintenance waits elsewhere, as for any absent
      * replica, because it must also consider how soon the worker will be removed.
      */
     static Optional<Decision> await(Situation s, Request request) {
         return since(s, request)
-                .filter(at -> s.automatic().isEmpty())
+                .filter(at ->
+                        s.automatic().isEmpty() && formerCopies(s).findAny().isPresent())
                 .map(at -> at.plus(WAIT_FOR_FAILED_NODE))
                 .filter(Instant.parse(request.now())::isBefore)
                 .map(until -> Decisions.wait(
@@ -81,14 +83,20 @@ public final class UnplannedPromotion {
 
     /** Returns the names of the failed nodes of the node's shard, including spares that were lent to it. */
     private static List<String> failed(Situation s) {
-        Placement recorded = s.recorded().orElseThrow().placement();
-        SlotRanges shard = recorded.shardSlots(recorded.node());
-        return s.view().all().stream()
-                .filter(m -> m.failing() && !m.id().equals(recorded.node()))
-                .filter(m -> recorded.shardSlots(m.id()).equals(shard)
-                        || s.loans().stream().anyMatch(loan -> loan.spare().equals(m.id())))
+        return formerCopies(s)
+                .filter(Member::failing)
                 .map(Member::name)
                 .sorted()
                 .toList();
+    }
+
+    /** Returns the other members that had a copy of the shard: those in the snapshot, and borrowed spares. */
+    private static Stream<Member> formerCopies(Situation s) {
+        Placement recorded = s.recorded().orElseThrow().placement();
+        SlotRanges shard = recorded.shardSlots(recorded.node());
+        return s.view().all().stream()
+                .filter(m -> !m.id().equals(recorded.node()))
+                .filter(m -> recorded.shardSlots(m.id()).equals(shard)
+                        || s.loans().stream().anyMatch(loan -> loan.spare().equals(m.id())));
     }
 }

@@ -141,6 +141,7 @@ class OperatorPropertyTest {
             3_000_282L, // a scale-down removed a primary to which the operator could not log in
             3_000_323L, // the test's oracle relied on a copy whose worker a manual maintenance had released
             3_000_291L, // a borrowed replica did not return, because its former primary had been a spare
+            270_117L, // a promoted node waited for a former primary that had been removed from the cluster
             1_200_271L // a drain and an update asked in turns, and every second refusal named no cause
             );
 
