@@ -37,7 +37,7 @@ class LoopPropertyTest {
     @Test
     void the_same_of_many_short_stories_of_small_clusters() {
         forAll(6000, seed -> new Case(seed, true, Size.SHORT).whatever(), 20252153L, 20253874L, 20254804L, 503007L, 505259L,
-                783725832L, 338607823L, 338608350L, 20251513L);
+                783725832L, 338607823L, 338608350L, 20251513L, 270379L);
     }
 
     @Test

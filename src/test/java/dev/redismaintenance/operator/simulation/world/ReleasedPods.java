@@ -5,7 +5,6 @@ import dev.redismaintenance.api.ConditionStatus;
 import dev.redismaintenance.api.ConditionType;
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.cluster.pod.PodFacts;
-import dev.redismaintenance.cluster.view.Placement;
 import dev.redismaintenance.operator.resource.Children;
 import dev.redismaintenance.operator.resource.ConditionList;
 import dev.redismaintenance.operator.resource.Finding;
@@ -79,10 +78,10 @@ public final class ReleasedPods {
         return MaintenanceIntent.hasNodeName(m)
                 ? m.getSpec().getNodeName()
                 : world.kubernetes.snapshots(InMemoryKubernetes.NAMESPACE).stream()
-                        .flatMap(s -> s.placement().stream())
-                        .filter(p -> p.activation().equals(m.getMetadata().getUid()))
+                        .flatMap(s -> s.requests().stream())
+                        .filter(request -> request.uid().equals(m.getMetadata().getUid()))
                         .findFirst()
-                        .flatMap(Placement::machine)
+                        .flatMap(request -> request.worker())
                         .orElseGet(() -> world.pods.machineOf(m.getSpec().getPodName()));
     }
 }

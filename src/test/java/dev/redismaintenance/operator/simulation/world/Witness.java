@@ -149,6 +149,9 @@ public final class Witness implements ReconciliationListener {
         } else if (decision instanceof Decision.Act act && act.step() instanceof Step.TakeSnapshot) {
             machines.put(uid, world.pods.machineOf(resource.getSpec().getPodName()));
             settings.snapshotTaken();
+        } else if (decision.reason() == Reason.InMaintenance && world.pods.exists(resource.getSpec().getPodName())) {
+            // A maintenance that joins the snapshot of another keeps its worker too, if the pod moves later.
+            machines.putIfAbsent(uid, world.pods.machineOf(resource.getSpec().getPodName()));
         }
         acting = decision instanceof Decision.Act ? Optional.of(resource.getMetadata().getName()) : Optional.empty();
     }
@@ -256,7 +259,7 @@ public final class Witness implements ReconciliationListener {
         require(was.isEmpty() || said.isPresent() || shared.get(resource.getSpec().getPodName()).size() > 1, who + "and there was no other one of the pod");
     }
 
-    /** Where its pod was when it took its snapshot; one that took none is judged by the machine on which the pod is. */
+    /** Returns the worker on which the pod was when the maintenance took its snapshot, or when it first became ready. */
     private Optional<String> machine(NodeMaintenance resource, Optional<String> otherwise) {
         return Optional.ofNullable(machines.get(resource.getMetadata().getUid())).or(() -> otherwise);
     }
