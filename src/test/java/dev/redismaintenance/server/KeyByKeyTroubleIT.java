@@ -145,7 +145,10 @@ class KeyByKeyTroubleIT {
 
     @Test
     void a_target_that_is_killed_and_comes_back_gets_the_rest() throws Exception {
-        try (ThreePrimaries cluster = new ThreePrimaries(flavour, "--appendonly", "yes", "--cluster-require-full-coverage", "no", "--cluster-node-timeout", "30000")) {
+        // With appendfsync everysec, a server answers before it has written its AOF while an fsync runs (flushAppendOnlyFile).
+        // SIGKILL then loses those writes without any migration.
+        try (ThreePrimaries cluster = new ThreePrimaries(flavour, "--appendonly", "yes", "--appendfsync", "no",
+                "--cluster-require-full-coverage", "no", "--cluster-node-timeout", "30000")) {
             SlotRanges slots = SlotRanges.of(0, 1999);
             try (Traffic traffic = traffic(cluster)) {
                 cluster.fill(slots, 10, 1000);
