@@ -173,7 +173,7 @@ final class UpdateAdvice {
     }
 
     private static String reload(List<Member> outdated) {
-        return "When their pods have the new files, load them. Clients then need the new authority, and writes can pause: "
+        return "When the other pods have the new files, load them. Clients then need the new authority, and writes can pause: "
                 + CliCommand.script(
                         outdated, "", false, cli -> cli + " CONFIG GET tls-cert-file | xargs " + cli + " CONFIG SET");
     }
