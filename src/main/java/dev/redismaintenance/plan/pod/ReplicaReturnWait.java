@@ -55,7 +55,7 @@ final class ReplicaReturnWait {
                 .map(server -> Decisions.refuse(
                         Reason.ReplicaNotJoined,
                         primary.name() + " has lost its replica, and pod " + server.name()
-                                + " runs empty outside the cluster. Make it the replica: "
+                                + " runs empty outside the cluster. Make that empty server the replica: "
                                 + join(s.view(), primary, server, old))));
     }
 
