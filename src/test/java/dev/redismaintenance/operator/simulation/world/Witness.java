@@ -149,7 +149,8 @@ public final class Witness implements ReconciliationListener {
         } else if (decision instanceof Decision.Act act && act.step() instanceof Step.TakeSnapshot) {
             machines.put(uid, world.pods.machineOf(resource.getSpec().getPodName()));
             settings.snapshotTaken();
-        } else if (decision.reason() == Reason.InMaintenance && world.pods.exists(resource.getSpec().getPodName())) {
+        } else if (decision.reason() == Reason.InMaintenance && !MaintenanceIntent.hasNodeName(resource)
+                && world.pods.exists(resource.getSpec().getPodName())) {
             // A maintenance that joins the snapshot of another keeps its worker too, if the pod moves later.
             machines.putIfAbsent(uid, world.pods.machineOf(resource.getSpec().getPodName()));
         }
