@@ -40,7 +40,11 @@ class SickWorkerIT {
 
             maintainWorker(scene);
             scene.maintenances.awaitStalled(NAME, Reason.AuthenticationFailed);
-            assertTrue(message(scene).startsWith("pod queue: no known cluster lists this pod"), message(scene));
+            assertTrue(
+                    message(scene)
+                            .startsWith(
+                                    "pod queue: its server requires an unknown password, and no known cluster lists"),
+                    message(scene));
             pod(scene, "queue")
                     .patch(
                             PatchContext.of(PatchType.JSON_MERGE),
@@ -120,7 +124,7 @@ class SickWorkerIT {
             scene.maintenances.awaitStalled(NAME, Reason.NodeUnreachable);
 
             assertTrue(message(scene).startsWith("pod queue-"), message(scene));
-            assertTrue(message(scene).contains("they may form a cluster"), message(scene));
+            assertTrue(message(scene).contains("its server has crashed or does not start"), message(scene));
             assertEquals("master", role(scene, PRIMARY));
             end(scene);
         }

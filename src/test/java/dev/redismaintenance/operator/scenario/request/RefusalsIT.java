@@ -363,7 +363,7 @@ class RefusalsIT {
             jedis.clusterSetSlotNode(0, cache.nodeId("cache-2"));
             Awaitility.await().until(() -> !view("cache-0").equals(view("cache-1")));
             try {
-                refused("cache-1", Reason.GateRefused, "ClusterHealthy", "do not agree on the topology", "cache-0");
+                refused("cache-1", Reason.GateRefused, "ClusterHealthy", "do not agree on the topology", "sees it as primary of");
             } finally {
                 jedis.clusterSetSlotNode(0, cache.nodeId("cache-0"));
             }
