@@ -3,6 +3,7 @@ package dev.redismaintenance.operator.scenario.machine;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.redismaintenance.api.ConditionType;
 import dev.redismaintenance.ground.ClusterSpec;
 import dev.redismaintenance.ground.RedisCluster;
 import dev.redismaintenance.ground.TestCertificates;
@@ -97,18 +98,26 @@ class ChangedConnectionIT {
             long keys = cluster.keys();
             switchTlsOn(ground, set);
 
-            String hold = set.ask("cache-4", Disruption.Kind.CONTROLLER_DELETION, answer -> answer.contains("TLS"));
-            assertTrue(hold.contains("kubectl rollout undo statefulset/cache -n " + ground.namespace), hold);
+            Maintenances maintenances = new Maintenances(ground.client, ground.namespace);
+            String hold =
+                    set.ask("cache-4", Disruption.Kind.CONTROLLER_DELETION, answer -> answer.contains("(TlsMismatch)"));
+            // A pod that waits behind the stuck maintenance gets the command that shows the next step.
+            String advice = hold.contains("kubectl describe rnm cache-5 ")
+                    ? maintenances
+                            .condition("cache-5", ConditionType.Ready)
+                            .orElseThrow()
+                            .getMessage()
+                    : hold;
+            assertTrue(advice.contains("kubectl rollout undo statefulset/cache -n " + ground.namespace), advice);
             Awaitility.await("the hold outlasts the node timeout")
                     .during(Duration.ofSeconds(8))
                     .atMost(Duration.ofSeconds(30))
                     .until(() -> set.ask("cache-4", Disruption.Kind.CONTROLLER_DELETION, any -> true)
-                            .contains("TLS"));
+                            .contains("(TlsMismatch)"));
 
             set.wants(HeldStatefulSet.FIRST);
             set.update("cache-5", HeldStatefulSet.FIRST, pod -> pod);
 
-            Maintenances maintenances = new Maintenances(ground.client, ground.namespace);
             List.of("cache-4", "cache-5", "cache-5-automatic").forEach(maintenances::awaitGone);
             cluster.awaitHealthy(Duration.ofSeconds(60));
             assertEquals(keys, cluster.keys());

@@ -137,7 +137,8 @@ class FoundPasswordIT {
                     .condition("patch", ConditionType.Ready)
                     .orElseThrow()
                     .getMessage();
-            assertTrue(message.contains("from the Secret cache-auth, key 'password'. A server keeps"), message);
+            assertTrue(
+                    message.contains("from the Secret cache-auth, key 'password'. If the Secret has changed"), message);
             assertEquals(List.of(), operator.steps());
             for (String pod : cluster.pods()) {
                 try (Jedis server = cluster.jedis(pod)) {
