@@ -79,7 +79,7 @@ public enum Reason {
     Restored(HoldPurpose.NOTHING,
             "Everything is as it was before maintenance."),
     OpenedWithoutRestore(HoldPurpose.NOTHING,
-            "The node is in service again. Roles and slots stay where they are, because skipShardsRestore is set."),
+            "The maintenance has ended without a restore. Roles and slots stay where they are, because skipShardsRestore is set."),
     EndedElsewhere(HoldPurpose.NOTHING,
             "The maintenance was ended elsewhere, so this resource cannot confirm the restore.",
             "Check the events of the other NodeMaintenance of this pod. If there is none, someone has removed the label and the "
