@@ -48,10 +48,8 @@ public record ScaleDownLoss(boolean forGood, String message) {
         }
         return Optional.of(new ScaleDownLoss(
                 true,
-                "the scale-down would destroy " + what + ". Scale up again, or give the keys up with "
-                        + "kubectl label pod " + pod.name() + " -n "
-                        + pod.reach().container().namespace()
-                        + " redis-maintenance.dev/drainable=true. " + wayOut(s, node, primary.get(), removed)));
+                "the scale-down would destroy " + what + ". Scale up again, or "
+                        + wayOut(s, node, primary.get(), removed)));
     }
 
     private static boolean stays(Situation s, Member primary, Set<NodeId> removed) {
@@ -92,16 +90,16 @@ public record ScaleDownLoss(boolean forGood, String message) {
     }
 
     /**
-     * Returns the advice for avoiding the loss. The rebalance command also empties the other shards that the scale-down
+     * Returns the advice for avoiding the loss, as the end of a sentence. The rebalance command also empties the other shards that the scale-down
      * removes, because the slots must not move to those shards.
      */
     private static String wayOut(Situation s, Member node, Member primary, Set<NodeId> removed) {
         if (!node.equals(primary) || !node.reachable()) {
-            return "Or wait until its shard has a primary that answers";
+            return "wait until its shard has a primary that answers";
         }
         if (s.view().replicasOf(primary.id()).stream()
                 .anyMatch(replica -> replica.reachable() && !removed.contains(replica.id()))) {
-            return "Or wait until its replica is in sync";
+            return "wait until its replica is in sync";
         }
         String weights = s.view()
                 .voters()
@@ -111,7 +109,7 @@ public record ScaleDownLoss(boolean forGood, String message) {
         int port = node.pod()
                 .flatMap(pod -> pod.reach().listening().port())
                 .orElse(node.address().port());
-        return "Or move the slots first: "
+        return "move the slots first: "
                 + CliCommand.on(
                         List.of(node), "--cluster rebalance 127.0.0.1:" + port + " --cluster-weight " + weights);
     }
