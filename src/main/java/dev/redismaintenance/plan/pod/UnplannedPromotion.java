@@ -51,8 +51,8 @@ public final class UnplannedPromotion {
 
     /**
      * Makes a manual maintenance wait for the failed primary whose place this node has taken. Returns empty if the node
-     * was not promoted, the former primary has left the cluster, or the waiting time is over. An automatic maintenance waits elsewhere, as for any absent
-     * replica, because it must also consider how soon the worker will be removed.
+     * was not promoted, the former primary has left the cluster, or the waiting time is over. An automatic maintenance
+     * waits elsewhere, as for any absent replica, because it must also consider how soon the worker will be removed.
      */
     static Optional<Decision> await(Situation s, Request request) {
         return since(s, request)

@@ -81,7 +81,8 @@ final class Spares {
     /** Returns the primary if the snapshot has the node in another shard, or in none: the node is then a borrowed spare itself. */
     private Optional<NodeId> foreignPrimary() {
         return recorded.map(Recorded::placement).map(placement -> placement.shardSlots(placement.node()))
-                .filter(shard -> !shard.intersects(primary.slots()) && (!shard.isEmpty() || !isOwnNode(primary))).map(shard -> primary.id());
+                .filter(shard -> !shard.intersects(primary.slots()) && (!shard.isEmpty() || !isOwnNode(primary)))
+                .map(shard -> primary.id());
     }
 
     private boolean isOwnNode(Member member) {

@@ -97,7 +97,8 @@ class ChangedTopologyIT {
         scene.cluster.deletePod("cache-6");
         scene.mode("patch", Mode.Off);
         NodeMaintenance waits = scene.maintenances.await("patch", "waits for the spare", m -> ConditionList.find(m.getStatus().getConditions(), ConditionType.Ready)
-                .orElseThrow().getMessage().startsWith("the spare node cache-6 (" + id + ")"));
+                .orElseThrow().getMessage().startsWith("the spare node cache-6 does not answer"));
+        assertTrue(ConditionList.find(waits, ConditionType.Ready).orElseThrow().getMessage().contains("CLUSTER FORGET " + id));
         assertTrue(Maintenances.has(waits, ConditionType.Ready, ConditionStatus.False, Reason.WaitingForPod));
         assertTrue(scene.servesSlots("cache-1"), "all else is given back");
         // what the message says
