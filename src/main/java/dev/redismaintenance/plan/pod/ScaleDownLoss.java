@@ -90,8 +90,8 @@ public record ScaleDownLoss(boolean forGood, String message) {
     }
 
     /**
-     * Returns the advice for avoiding the loss, as the end of a sentence. The rebalance command also empties the other shards that the scale-down
-     * removes, because the slots must not move to those shards.
+     * Returns the advice for avoiding the loss, as the end of a sentence. The rebalance command also empties the other
+     * shards that the scale-down removes, because the slots must not move to those shards.
      */
     private static String wayOut(Situation s, Member node, Member primary, Set<NodeId> removed) {
         if (!node.equals(primary) || !node.reachable()) {
