@@ -1,6 +1,7 @@
 package dev.redismaintenance.plan.pod;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -48,6 +49,15 @@ class UpdateAdviceTest {
     @Test
     void a_server_that_replicates_with_its_new_authority_gets_no_advice() {
         assertEquals(meeting, UpdateAdvice.addTo(meeting, withNewAuthority("no")));
+    }
+
+    @Test
+    void a_replica_that_only_lags_with_its_new_authority_gets_no_advice() {
+        story.cluster().lag("cache-5", 1L << 30);
+        Situation lagging = withNewAuthority("no");
+
+        assertFalse(lagging.view().member(updated).orElseThrow().inSync());
+        assertEquals(meeting, UpdateAdvice.addTo(meeting, lagging));
     }
 
     private Situation withNewAuthority(String clientCertificates) {
