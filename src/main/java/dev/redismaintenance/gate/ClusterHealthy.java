@@ -95,8 +95,7 @@ final class ClusterHealthy implements Gate {
     }
 
     private static String cannotWrite(Member m) {
-        return m.saveFailed() ? m.name() + " " + m.writeFailure().orElseThrow() + " and refuses writes. Check its log for a lack of disk "
-                        + "space or memory, repair that, and run BGSAVE on it"
+        return m.saveFailed() ? m.name() + " " + m.writeFailure().orElseThrow() + " and refuses writes. To end that, " + m.writeRepair()
                 : m.name() + " cannot write to the disk of its pod (" + m.diskTrouble().orElseThrow()
                         + "). A server with a full disk stops when the cluster changes. Free disk space in this pod";
     }
