@@ -21,7 +21,7 @@ enum StopCase {
     LAST_COPY(StopSteps::scaleShardAway),
     ALL_PODS(StopSteps::deleteAllPods),
     NAMESPACE(StopSteps::deleteNamespace),
-    LIMITED_CPU(StopSteps::evictOnce);
+    LIMITED_CPU(StopSteps::evictRepeatedly);
 
     private final Function<StopSteps, StopSteps.Outcome> steps;
 

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -91,6 +92,21 @@ record StopSteps(
     }
 
     Outcome evictOnce() {
+        return timeRelease((evictions, pod) -> require(
+                evictions.askLikeClientGo(pod).outcome() == Evictions.Outcome.EVICTED,
+                "the first call has not evicted the pod"));
+    }
+
+    /** A throttled operator that has just started can need longer than one call waits (measured with 200m). */
+    Outcome evictRepeatedly() {
+        return timeRelease((evictions, pod) -> {
+            if (evictions.askLikeClientGo(pod).stays()) {
+                evictions.untilGone(List.of(pod), Duration.ofMinutes(1));
+            }
+        });
+    }
+
+    private Outcome timeRelease(BiConsumer<Evictions, Pod> evict) {
         PodResource resource = pod(primary());
         Pod pod = resource.get();
         Evictions evictions = new Evictions(client);
@@ -98,9 +114,7 @@ record StopSteps(
             CompletableFuture<Instant> released = new CompletableFuture<>();
             informer.addEventHandler(new ReleaseTime(released));
             Instant began = Instant.now();
-            require(
-                    evictions.askLikeClientGo(pod).outcome() == Evictions.Outcome.EVICTED,
-                    "the first call has not evicted the pod");
+            evict.accept(evictions, pod);
             awaitRestarts(1);
             require(released.isDone(), "the pod was evicted without a release");
             return new Outcome("from the first request to the release", Duration.between(began, released.join()));
