@@ -120,6 +120,22 @@ class MemoryStoryTest {
     }
 
     @Test
+    void a_former_primary_stays_a_replica_if_the_new_primary_could_not_fork_to_have_it_back() {
+        Topology topology = Topology.of(3, 1, 1);
+        Story story = Story.of(topology, "cache-0");
+        topology.pods().forEach(pod -> story.cluster().configure(pod, "min-replicas-to-write", "1"));
+        story.pods().memoryLimit("cache-3", 90 * MIB);
+        String before = story.cluster().placement();
+
+        story.enters();
+
+        assertEquals(Role.PRIMARY, story.cluster().role("cache-3"));
+        assertEquals(Role.REPLICA, story.cluster().role("cache-0"));
+        assertEquals(Role.REPLICA, story.cluster().role("cache-6"));
+        assertEquals(before, story.leaves().cluster().placement());
+    }
+
+    @Test
     void a_key_does_not_move_that_its_source_has_no_room_to_send() {
         Story story = Story.of(Topology.of(3, 0, 0), "cache-0");
         story.cluster().memory("cache-0", 400 * MIB, 0);

@@ -6,6 +6,7 @@ import dev.redismaintenance.cluster.node.Setting;
 import dev.redismaintenance.cluster.pod.Mark;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.view.Member;
+import dev.redismaintenance.gate.Room;
 import dev.redismaintenance.gate.SafetyCheckPhase;
 import dev.redismaintenance.gate.Verdict;
 import dev.redismaintenance.plan.ArrivingPods;
@@ -278,7 +279,8 @@ public final class EnterPlanner {
             return budget.filter(wait -> wait instanceof Decision.Wait && standIn.candidate().isPresent());
         }
         Optional<Decision> next = standIn.next();
-        if (next.isPresent() || standIn.lent().isEmpty() || !target.reachable()) {
+        // A node that stops replicating needs a full copy to return, so it stays a replica of a primary that cannot fork.
+        if (next.isPresent() || standIn.lent().isEmpty() || !target.reachable() || Room.cannotFork(source).isPresent()) {
             return next;
         }
         return Optional.of(Decisions.gated(s, s.view().afterReplicate(target.id(), Optional.empty()), departure.steps(),
