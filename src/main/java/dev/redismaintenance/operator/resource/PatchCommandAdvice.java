@@ -39,6 +39,8 @@ public final class PatchCommandAdvice {
         }
         String value = field.group(2).matches("true|false") ? field.group(2) : "\"" + field.group(2) + "\"";
         String patch = ShellText.patch(namespace, "rnm", name, "{\"" + field.group(1) + "\":" + value + "}");
-        return MessageText.followedBy(message, "To set " + field.group(1) + ", run: " + patch);
+        boolean justNamed = field.end() == message.length();
+        return MessageText.followedBy(
+                message, justNamed ? "Run: " + patch : "To set " + field.group(1) + ", run: " + patch);
     }
 }

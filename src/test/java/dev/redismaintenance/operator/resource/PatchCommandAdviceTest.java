@@ -19,6 +19,14 @@ class PatchCommandAdviceTest {
     }
 
     @Test
+    void the_command_repeats_the_field_only_after_other_advice() {
+        assertTrue(PatchCommandAdvice.addTo("set demoteNode: false", "cache", "cache-1")
+                .contains("false. Run: kubectl"));
+        assertTrue(PatchCommandAdvice.addTo("set demoteNode: false, or wait", "cache", "cache-1")
+                .contains("wait. To set demoteNode, run: kubectl"));
+    }
+
+    @Test
     void a_switch_is_set_as_a_boolean() {
         assertTrue(PatchCommandAdvice.addTo("or set skipShardsRestore: true", "cache", "cache-1")
                 .endsWith("{\"skipShardsRestore\":true}}'"));
