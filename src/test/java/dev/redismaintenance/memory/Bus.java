@@ -125,8 +125,12 @@ final class Bus {
         moved = true;
     }
 
+    /**
+     * A Service keeps its address, so a node that announces its Service is found in a new pod. The pings that it receives there give it
+     * the addresses of their senders (nodeUpdateAddressIfNeeded).
+     */
     private static boolean finds(MemoryNode a, MemoryNode b) {
-        return Optional.ofNullable(a.known.get(b.id)).filter(c -> c.ip().equals(b.ip)).isPresent();
+        return Optional.ofNullable(a.known.get(b.id)).filter(c -> c.ip().equals(b.ip) || b.service.isPresent()).isPresent();
     }
 
     /** It looks for the other where that is no more. */

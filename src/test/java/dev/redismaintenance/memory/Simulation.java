@@ -162,6 +162,10 @@ public final class Simulation {
         situation.recorded().filter(Recorded::thisActivation).ifPresent(r -> maintenance.usesSnapshot(r.snapshot()));
         history.add(decision);
         if (maintenance.wants()) {
+            // A maintenance that is switched on again resumes with its own snapshot, if another maintenance has kept that snapshot.
+            Optional.ofNullable(snapshots.get(maintenance.pod())).map(Snapshot::placement)
+                    .filter(placement -> placement.activation().equals(maintenance.request().uid()))
+                    .flatMap(Placement::machine).ifPresent(machine -> machines.putIfAbsent(maintenance, machine));
             inUseAgain.remove(ofPod(maintenance));
         } else {
             inUseAgain.add(ofPod(maintenance));

@@ -185,7 +185,8 @@ public class PlannersPropertyTest {
     }
 
     public static void forAll(int cases, Consumer<RandomWorld> property) {
-        Seeds.from(FIRST_SEED, cases, 20251616L, 20252135L, 500412L, 500590L, 501022L, 502902L, 338607709L, 338608039L, 338608268L, 270314L)
+        Seeds.from(FIRST_SEED, cases, 20251616L, 20252135L, 500412L, 500590L, 501022L, 502902L, 338607709L, 338608039L, 338608268L, 270314L,
+                        270109093L, 270109207L)
                 .forAll(seed -> run(seed, property));
     }
 

@@ -142,6 +142,9 @@ class OperatorPropertyTest {
             3_000_323L, // the test's oracle relied on a copy whose worker a manual maintenance had released
             3_000_291L, // a borrowed replica did not return, because its former primary had been a spare
             270_117L, // a promoted node waited for a former primary that had been removed from the cluster
+            270_109_008L, // a refusal for a lack of memory was too long
+            270_109_018L, // the simulated administrator judged a hold while the calls for the pod ahead had failed
+            270_109_028L, // the simulated nodes did not find a new pod through its Service
             1_200_271L // a drain and an update asked in turns, and every second refusal named no cause
             );
 

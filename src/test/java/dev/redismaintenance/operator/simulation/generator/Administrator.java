@@ -28,6 +28,7 @@ final class Administrator implements Oracle {
      */
     private static final int NAMED_WITHIN = 30;
 
+    private static final String NEXT_CALL = "the next call of the webhook is awaited";
     private static final String NEW_PASSWORD = "ACL SETUSER default";
     private static final Pattern COMMAND = Pattern.compile("kubectl (delete|describe) pod (\\S+) -n cache");
     private static final Pattern NEXT_STEP = Pattern.compile("For the next step, see kubectl describe rnm (\\S+)");
@@ -96,6 +97,11 @@ final class Administrator implements Oracle {
                 .filter(pod -> refusals.isAdmitted(pod) || run.serviced.contains(run.namespace.pods.machineOf(pod)))
                 .anyMatch(pod -> !run.namespace.pods.scheduler().budgetsAllow(pod));
         if (done.isEmpty() && !held.isEmpty() && !run.findings.exempts(Exemption.BUDGET_STOPS_DRAIN, budgetRefuses)) {
+            // A failed call has brought no answer to read. The administrator judges the messages after the next call.
+            if (refusals.lastCallFailed()) {
+                run.story.tell("a person acts: " + NEXT_CALL);
+                return;
+            }
             run.findings.violated(
                     Rule.HOLD_NAMES_WAY_OUT,
                     "no refusal names a way out: "
@@ -362,7 +368,7 @@ final class Administrator implements Oracle {
 
     private String cancel() {
         if (refusals.held().isEmpty() && refusals.lastCallFailed()) {
-            return "the next call of the webhook is awaited";
+            return NEXT_CALL;
         }
         if (refusals.held().isEmpty() && run.withOperator) {
             run.findings.violated(
