@@ -125,6 +125,11 @@ public record Member(NodeId id, Address address, Role role, Optional<NodeId> pri
                 .map(NodeReport::replication).filter(r -> r.linkUp() && !r.syncing()).isPresent();
     }
 
+    /** Returns whether this replica neither receives its primary's stream nor a full copy. */
+    public boolean cutOffFromPrimary() {
+        return role == Role.REPLICA && report.map(NodeReport::replication).filter(r -> !r.linkUp() && !r.syncing()).isPresent();
+    }
+
     /** The Kubernetes Node that its pod is on. */
     public Optional<String> machine() {
         return pod.flatMap(PodFacts::kubernetesNode);

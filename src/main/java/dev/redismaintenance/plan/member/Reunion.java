@@ -170,8 +170,8 @@ public final class Reunion {
      * shard is its business.
      */
     private Optional<Decision> attach() {
-        return here.stream().filter(m -> cutOff(m) && (s.begun() || ofTargetsShard(m))).flatMap(m -> m.primary().map(byId::get)
-                .filter(Member::voter).stream()
+        return here.stream().filter(m -> m.cutOffFromPrimary() && (s.begun() || ofTargetsShard(m)))
+                .flatMap(m -> m.primary().map(byId::get).filter(Member::voter).stream()
                 .filter(p -> asksElsewhere(m, p)).map(p -> Decisions.act(new Step.Replicate(m.id(), p.id()), Reason.Reuniting, m.name()
                         + " looks for its primary "
                         + p.name() + " at the old address " + asked(m).orElse("") + "; running CLUSTER REPLICATE " + p.id().value() + " on "
@@ -182,10 +182,6 @@ public final class Reunion {
     private boolean ofTargetsShard(Member replica) {
         return s.target().filter(t -> t.id().equals(replica.id()) || replica.replicaOf(t.id())
                 || t.primary().filter(replica::replicaOf).isPresent()).isPresent();
-    }
-
-    private static boolean cutOff(Member m) {
-        return m.role() == Role.REPLICA && m.report().map(NodeReport::replication).filter(r -> !r.linkUp() && !r.syncing()).isPresent();
     }
 
     /** Its cluster bus knows better than its own replication. */

@@ -147,9 +147,10 @@ final class UpdateAdvice {
      * server read all its TLS files again ({@code VOLATILE_CONFIG} in config.c).
      */
     private static Optional<String> authority(ClusterView view) {
+        // A replica that copies or lags has a working TLS connection, so its primary trusts its certificate.
         Optional<Member> updated = servers(view, m -> m.credentials().authority() != 0).stream()
                 .max(BY_START)
-                .filter(m -> m.failing() || hasBrokenLink(m));
+                .filter(m -> m.failing() || m.cutOffFromPrimary());
         return updated.map(newest -> servers(view, m -> BrokenReplicationLink.authoritiesDiffer(m, newest)))
                 .filter(outdated -> !outdated.isEmpty())
                 .map(outdated -> updated.get().name()
@@ -157,15 +158,6 @@ final class UpdateAdvice {
                         + (outdated.stream().anyMatch(UpdateAdvice::demandsCertificate)
                                 ? keepCertificate(updated.get())
                                 : reload(outdated)));
-    }
-
-    /** A replica that copies or lags has a working TLS connection, so its primary trusts its certificate. */
-    private static boolean hasBrokenLink(Member server) {
-        return !server.inSync()
-                && server.report()
-                        .map(NodeReport::replication)
-                        .filter(link -> link.linkUp() || link.syncing())
-                        .isEmpty();
     }
 
     /**
