@@ -97,8 +97,7 @@ final class Administrator implements Oracle {
                 .filter(pod -> refusals.isAdmitted(pod) || run.serviced.contains(run.namespace.pods.machineOf(pod)))
                 .anyMatch(pod -> !run.namespace.pods.scheduler().budgetsAllow(pod));
         if (done.isEmpty() && !held.isEmpty() && !run.findings.exempts(Exemption.BUDGET_STOPS_DRAIN, budgetRefuses)) {
-            // A failed call has brought no answer to read. The administrator judges the messages after the next call.
-            if (refusals.lastCallFailed()) {
+            if (held.stream().allMatch(this::isBehindFailedCall)) {
                 run.story.tell("a person acts: " + NEXT_CALL);
                 return;
             }
@@ -109,6 +108,17 @@ final class Administrator implements Oracle {
         }
         run.story.tell("a person acts: "
                 + done.or(this::removeBudgets).or(this::repairServers).orElseGet(this::cancel));
+    }
+
+    /**
+     * Returns whether a failed call of the webhook hides that a budget blocks a released pod of the same cluster. The
+     * next call for that pod shows the budget's refusal.
+     */
+    private boolean isBehindFailedCall(WebhookAnswerLog.Held held) {
+        return run.clusterOf(held.pod()).pods().stream()
+                .filter(pod -> !pod.equals(held.pod()) && refusals.lastCallFailed(pod))
+                .filter(run.namespace.pods.labelled()::contains)
+                .anyMatch(pod -> !run.namespace.pods.scheduler().budgetsAllow(pod));
     }
 
     /**

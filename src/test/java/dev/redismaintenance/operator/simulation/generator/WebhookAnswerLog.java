@@ -80,7 +80,11 @@ final class WebhookAnswerLog {
 
     /** Returns whether the latest webhook call for any pod is recent, and has failed without an answer. */
     boolean lastCallFailed() {
-        return failedAt.values().stream().anyMatch(at -> run.story.now() - at <= REPEATED_WITHIN);
+        return failedAt.keySet().stream().anyMatch(this::lastCallFailed);
+    }
+
+    boolean lastCallFailed(String pod) {
+        return failedAt.containsKey(pod) && run.story.now() - failedAt.get(pod) <= REPEATED_WITHIN;
     }
 
     boolean wasJustAdmitted(String pod) {
