@@ -57,7 +57,8 @@ record ScaleMeasurement(Options options, ScaleServers servers, ScaleTrial trial,
                         () -> Drain.of(worker, drainTimeout), task -> new Thread(task).start()))
                 .toList();
         if (!drains.stream().map(CompletableFuture::join).toList().stream().allMatch(Drain::finished)) {
-            throw new IllegalStateException("not drained within " + drainTimeout.toSeconds() + " s");
+            throw new IllegalStateException(
+                    "kubectl drain has failed, or has not ended within " + drainTimeout.toSeconds() + " s");
         }
     }
 
