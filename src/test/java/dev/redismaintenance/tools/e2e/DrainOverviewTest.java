@@ -1,5 +1,6 @@
 package dev.redismaintenance.tools.e2e;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -70,6 +71,7 @@ class DrainOverviewTest {
         String overview = DrainOverview.of(single + repeated(0, restart(50, 0, 5), restart(70, 0, 6)));
 
         assertTrue(overview.contains("The figures of `drains` are single runs."), overview);
+        assertFalse(overview.contains("Each figure"), overview);
         assertTrue(overview.contains("drained in turn | 295 ms |"), overview);
     }
 

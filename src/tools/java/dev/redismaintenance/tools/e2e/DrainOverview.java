@@ -81,10 +81,9 @@ final class DrainOverview {
         if (rows.stream().allMatch(OverviewRow::singleRun)) {
             return "Each figure is a single run.";
         }
-        return "Each figure is the median of several runs, with their range."
-                + cases(Protection.WEBHOOK, OverviewRow::singleRun)
-                        .map(" The figures of %s are single runs."::formatted)
-                        .orElse("");
+        return cases(Protection.WEBHOOK, OverviewRow::singleRun)
+                .map("The figures of %s are single runs. The other figures are medians, with their range."::formatted)
+                .orElse("Each figure is the median of several runs, with their range.");
     }
 
     private String operator() {
