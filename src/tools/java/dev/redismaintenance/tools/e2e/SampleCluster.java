@@ -118,7 +118,7 @@ final class SampleCluster {
     /** Removes the keys and the events of an earlier run. */
     void flush() {
         cli("cache-0", "--cluster call 127.0.0.1:6379 flushall --cluster-only-primaries");
-        client.v1().events().inNamespace(Kube.NAMESPACE).delete();
+        deleteEvents();
     }
 
     /**
@@ -158,7 +158,12 @@ final class SampleCluster {
         Maintenance.endAll(client);
         Kube.in("delete", "persistentvolumeclaims", "--all", "--ignore-not-found");
         Kube.in("delete", "configmap", HOOK, "--ignore-not-found");
-        client.v1().events().inNamespace(Kube.NAMESPACE).delete();
+        deleteEvents();
+    }
+
+    /** After three restarts of 30 pods, this request took longer than the ten seconds that fabric8 waits (measured). */
+    private static void deleteEvents() {
+        Kube.ctl("delete", "--raw", "/api/v1/namespaces/" + Kube.NAMESPACE + "/events");
     }
 
     String primaryOn(String worker) {

@@ -13,6 +13,7 @@ record ScaleMeasurement(Options options, ScaleServers servers, ScaleTrial trial,
      */
     private static final int OPERATIONS_PER_SHARD = 50;
 
+    /** The pods of all clusters count, because clusters that restart side by side share the machine's processors. */
     private static final Duration RESTART_TIMEOUT_PER_POD = Duration.ofSeconds(30);
 
     /**
@@ -64,7 +65,7 @@ record ScaleMeasurement(Options options, ScaleServers servers, ScaleTrial trial,
 
     private void restart() {
         Instant end = Instant.now()
-                .plus(RESTART_TIMEOUT_PER_POD.multipliedBy(trial.layout().podsPerCluster()));
+                .plus(RESTART_TIMEOUT_PER_POD.multipliedBy(trial.layout().pods()));
         Kube.typed("--namespace", Kube.NAMESPACE, "rollout", "restart", "statefulsets");
         for (String cluster : trial.layout().clusterNames()) {
             long seconds = Math.max(1, Duration.between(Instant.now(), end).toSeconds());

@@ -1,6 +1,7 @@
 package dev.redismaintenance.tools.e2e;
 
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -98,7 +99,7 @@ final class ScaleScenario {
     private void tryToDeleteServers(WorkerPool pool) {
         try {
             deleteServers(pool);
-        } catch (IllegalStateException e) {
+        } catch (IllegalStateException | KubernetesClientException e) {
             Cli.say("# the servers were not deleted: %s", e.getMessage());
         }
     }
