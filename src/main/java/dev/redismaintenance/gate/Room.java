@@ -1,5 +1,6 @@
 package dev.redismaintenance.gate;
 
+import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.SlotRanges;
 import dev.redismaintenance.cluster.node.Memory;
 import dev.redismaintenance.cluster.node.NodeReport;
@@ -8,6 +9,7 @@ import dev.redismaintenance.cluster.slots.BigKey;
 import dev.redismaintenance.cluster.slots.Inventory;
 import dev.redismaintenance.cluster.slots.KeyLoss;
 import dev.redismaintenance.cluster.slots.MoveWay;
+import dev.redismaintenance.cluster.slots.Transfer;
 import dev.redismaintenance.cluster.text.BacklogText;
 import dev.redismaintenance.cluster.text.Bytes;
 import dev.redismaintenance.cluster.view.ClusterView;
@@ -168,14 +170,29 @@ public final class Room {
         return cannotFork(source).isPresent() || (startsBacklog && ReplicationBacklogCheck.doesNotFit(source, allowed).isPresent());
     }
 
-    /** Returns how slots leave this server. */
-    public static Optional<MoveWay> way(Member source, KeyLoss allowed) {
-        return source.report().map(report -> onlyKeyByKey(source, allowed) ? MoveWay.KEY_BY_KEY : report.way());
+    /** Returns how slots move from the source to the target. Every server can move them key by key. */
+    public static MoveWay way(Member source, Member target, KeyLoss allowed) {
+        if (!source.reachable() || !target.reachable() || onlyKeyByKey(source, allowed)) {
+            return MoveWay.KEY_BY_KEY;
+        }
+        return source.report().orElseThrow().wayTo(target.report().orElseThrow());
+    }
+
+    public static MoveWay way(ClusterView view, Transfer transfer, KeyLoss allowed) {
+        return view.member(transfer.from()).flatMap(source -> view.member(transfer.to()).map(target -> way(source, target, allowed)))
+                .orElse(MoveWay.KEY_BY_KEY);
+    }
+
+    /** Returns whether slots would move key by key from this server to some primary. Its big keys must be known then. */
+    public static boolean mayMoveKeyByKey(ClusterView view, Member source, KeyLoss allowed) {
+        return source.reachable() && view.all().stream()
+                .filter(other -> other.role() == Role.PRIMARY && other.reachable() && !other.id().equals(source.id()))
+                .anyMatch(target -> !way(source, target, allowed).atomic());
     }
 
     /** Does the count tell what a move from this server needs to know? One that was made for an atomic move knows no big keys. */
-    public static boolean suffices(Inventory inventory, Member source, KeyLoss allowed) {
-        return inventory.exact() || source.report().isEmpty() || !onlyKeyByKey(source, allowed);
+    public static boolean suffices(Inventory inventory, ClusterView view, Member source, KeyLoss allowed) {
+        return inventory.exact() || !mayMoveKeyByKey(view, source, allowed);
     }
 
     private static Optional<Memory> memory(Member m) {

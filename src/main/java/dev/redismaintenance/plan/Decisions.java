@@ -51,6 +51,7 @@ public final class Decisions {
         plan.transfers().forEach(t -> all.add(t.to()));
         Map<NodeId, Long> sending = new TreeMap<>();
         plan.transfers().forEach(t -> Optional.ofNullable(s.slots().counted().get(t.from()))
+                .filter(inventory -> !Room.way(s.view(), t, s.rights().keyLoss()).atomic())
                 .ifPresent(inventory -> sending.merge(t.from(), Room.forKeys(inventory, t.slots()), Math::max)));
         return s.rights().overrides().apply(Gates.ask(new Question(s.view(), s.view().afterMoves(plan.transfers()), away, all, denied,
                 s.others(), s.begun(),

@@ -272,6 +272,14 @@ public enum Reason {
             "A key is too big to migrate: the server would be blocked until it is marked as failed. The message says in which slot the "
                     + "key is.",
             "Split or delete the key. Or add a replica or an empty node, so that no slot has to move."),
+    MigrationUnsafe(HoldPurpose.SHARD,
+            "Slots must move, but clients use MSETEX. Valkey 9.1.0 to 9.1.4 loses such writes to slots that have moved.",
+            "Stop using MSETEX, and run CONFIG RESETSTAT on every server. Or add a replica or an empty node, so that no slot has to "
+                    + "move. Valkey 9.1.5 has no such fault."),
+    KeysLeftBehind(HoldPurpose.SHARD,
+            "The node has keys in slots that it has given away. They may be writes that no other node has.",
+            "Stop the client that writes to this node. List the keys there with SCAN, write them again through the cluster, and then "
+                    + "run FLUSHALL on this node."),
     SnapshotMissing(HoldPurpose.SHARD,
             "The node is in maintenance, and its snapshot ConfigMap was deleted.",
             "Restore the ConfigMap from a backup, name another snapshot in snapshotName, record the present state with "

@@ -26,6 +26,7 @@ import dev.redismaintenance.operator.sdk.SdkMetrics;
 import dev.redismaintenance.operator.underway.NamespaceLease;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.machine.EvictionSettings;
+import dev.redismaintenance.server.FixedValkey;
 import dev.redismaintenance.server.Servers;
 import dev.redismaintenance.server.client.JedisServers;
 import dev.redismaintenance.server.client.JedisSlotWork;
@@ -75,16 +76,16 @@ public final class RunningOperator implements AutoCloseable {
 
     public RunningOperator(KubernetesClient client, String namespace, UnaryOperator<Kubernetes> kubernetes, UnaryOperator<Servers> servers, Pace pace,
             boolean heals, Duration lease) {
-        this(client, new Informers(client, List.of(namespace), false), kubernetes, servers, pace, heals, lease);
+        this(client, new Informers(client, List.of(namespace), false), kubernetes, servers, pace, heals, lease, new JedisSlotWork());
     }
 
     private RunningOperator(KubernetesClient client, Informers informers, UnaryOperator<Kubernetes> kubernetes,
-            UnaryOperator<Servers> servers, Pace pace, boolean heals, Duration lease) {
+            UnaryOperator<Servers> servers, Pace pace, boolean heals, Duration lease, JedisSlotWork slotWork) {
         String namespace = informers.namespaces().get(0);
         this.informers = informers;
         port = kubernetes.apply(new Fabric8Kubernetes(client, informers));
         loop = new MaintenanceLoop(port, servers.apply(JedisServers.keepingConnections()),
-                new JedisSlotWork(), questions, labour, this::decided, Clock.systemUTC(), pace, new OperatorSettings(true, heals,
+                slotWork, questions, labour, this::decided, Clock.systemUTC(), pace, new OperatorSettings(true, heals,
                         SNAPSHOTS_KEPT, EvictionSettings.DEFAULT, Duration.ZERO),
                 NamespaceLease.Candidate.named("test", lease, System::nanoTime));
         OperatorMetrics metrics = new OperatorMetrics(new SimpleMeterRegistry());
@@ -99,10 +100,21 @@ public final class RunningOperator implements AutoCloseable {
         operator.start();
     }
 
+    /** Starts one that lets Valkey 9.1 migrate atomically, as {@link FixedValkey} describes. */
+    public static RunningOperator trustingValkey(KubernetesClient client, String namespace) {
+        return trustingValkey(client, namespace, k -> k, s -> s, Pace.DEFAULT, Duration.ofSeconds(15));
+    }
+
+    public static RunningOperator trustingValkey(KubernetesClient client, String namespace, UnaryOperator<Kubernetes> kubernetes,
+            UnaryOperator<Servers> servers, Pace pace, Duration lease) {
+        return new RunningOperator(client, new Informers(client, List.of(namespace), false), kubernetes,
+                real -> servers.apply(FixedValkey.pretendedBy(real)), pace, false, lease, FixedValkey.slotWork());
+    }
+
     /** Starts one that also runs automatic maintenances, for the requests that {@link #webhook} has recorded. */
     public static RunningOperator automatic(KubernetesClient client, String namespace, Pace pace) {
         RunningOperator started = new RunningOperator(client, new Informers(client, List.of(namespace), true), k -> k, s -> s, pace, false,
-                Duration.ofSeconds(15));
+                Duration.ofSeconds(15), new JedisSlotWork());
         DrainSettings settings = new DrainSettings(Set.of(DrainSettings.Trigger.values()), Duration.ofSeconds(5),
                 Optional.of(new DrainSettings.Webhook(Duration.ofMinutes(6), Set.of())));
         AutomaticMaintenanceReconciler drains = new AutomaticMaintenanceReconciler(started.port, started.loop.memory(), settings,

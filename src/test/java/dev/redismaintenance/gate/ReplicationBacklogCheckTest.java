@@ -60,8 +60,8 @@ class ReplicationBacklogCheckTest {
     })
     void only_a_redis_without_room_for_a_backlog_sends_its_slots_key_by_key(
             Flavour flavour, int replicas, long used, KeyLoss allowed, MoveWay way) {
-        assertEquals(
-                Optional.of(way), Room.way(primary(flavour, replicas, used * MB, 100 * MB, "allkeys-lru"), allowed));
+        Member source = primary(flavour, replicas, used * MB, 100 * MB, "allkeys-lru");
+        assertEquals(way, Room.way(source, source, allowed));
     }
 
     @Test

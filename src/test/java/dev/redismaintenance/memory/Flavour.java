@@ -7,7 +7,7 @@ public enum Flavour {
     REDIS_7("redis", "7.0.15", "1048576"),
     REDIS_8("redis", "8.8.0", "1048576"),
     VALKEY_8("valkey", "8.1.1", "10485760"),
-    VALKEY_9("valkey", "9.1.2", "10485760");
+    VALKEY_9("valkey", "9.1.5", "10485760");
 
     private final String server;
     private final String version;

@@ -67,6 +67,12 @@ public final class Values {
                 Optional.empty());
     }
 
+    /** Returns the same report from another version of the server. */
+    public static NodeReport withVersion(NodeReport r, String version) {
+        return new NodeReport(r.flavour(), version, r.runId(), r.stateOk(), r.currentEpoch(), r.keys(), r.loading(), r.replication(),
+                r.memory(), r.settings(), r.rows(), r.way(), r.jobs(), r.persistence(), r.profile());
+    }
+
     public static NodeReport nodeReport(
             String flavour,
             String version,

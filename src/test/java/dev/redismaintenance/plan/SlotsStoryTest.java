@@ -307,7 +307,7 @@ class SlotsStoryTest {
 
     @Test
     void a_key_that_would_block_a_server_until_it_is_taken_for_failed_is_refused() {
-        Story story = Story.of(BARE, "cache-1");
+        Story story = Story.of(BARE, Flavour.VALKEY_8, Timing.PROMPT, "cache-1");
         story.cluster().bigKey("cache-1", 6000, 3000);
         story.isRefused(Reason.KeyTooBig, "1 key cannot move", "slot 6000: a hash of 256.0 MiB, about 3000 ms", "cluster-node-timeout 5000 ms").changedNothing();
     }

@@ -32,7 +32,7 @@ class AtomicTlsIT {
     @TempDir
     Path directory;
 
-    private final JedisSlotWork work = new JedisSlotWork();
+    private final JedisSlotWork work = FixedValkey.slotWork();
     private List<String> arguments;
     private ConnectionSettings admin;
     private ConnectionSettings operator;

@@ -11,7 +11,6 @@ import dev.redismaintenance.server.atomic.AtomicMove;
 import dev.redismaintenance.server.atomic.UnderWay;
 import dev.redismaintenance.server.atomic.ValkeyJobs;
 import dev.redismaintenance.server.client.JedisServers;
-import dev.redismaintenance.server.client.JedisSlotWork;
 import dev.redismaintenance.server.wire.Exchange;
 import dev.redismaintenance.server.wire.Line;
 import java.io.IOException;
@@ -84,7 +83,7 @@ class ModulesIT {
                         "plain");
                 assertTrue(ValkeyJobs.refusedForModule(refusal.getMessage()), refusal::getMessage);
             }
-            new JedisSlotWork().move(cluster.order(slots), new Steps());
+            FixedValkey.slotWork().move(cluster.order(slots), new Steps());
             KeyByKey.assertMoved(cluster, slots);
         }
     }
@@ -113,7 +112,7 @@ class ModulesIT {
                         () -> new AtomicMove(source, target, order, new Steps(), underWay, exchange).run());
                 assertTrue(ValkeyJobs.refusedForModule(refusal.getMessage()), refusal::getMessage);
             }
-            new JedisSlotWork().move(cluster.order(slots), new Steps());
+            FixedValkey.slotWork().move(cluster.order(slots), new Steps());
             KeyByKey.assertMoved(cluster, slots);
         }
     }

@@ -93,6 +93,9 @@ public final class ScriptedRedis implements AutoCloseable {
         if (what.equals("FUNCTION LIST") && self.equals(SOURCE)) {
             return "*1\r\n*2\r\n" + bulk("library_name") + bulk("mine");
         }
+        if (what.startsWith("SCAN")) {
+            return "*2\r\n" + bulk("0") + "*0\r\n";
+        }
         if (what.equals("CLUSTER INFO")) {
             return bulk("cluster_state:ok\r\ncluster_current_epoch:1\r\n");
         }

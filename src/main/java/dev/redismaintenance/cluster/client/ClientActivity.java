@@ -9,6 +9,8 @@ import java.util.Set;
  *
  * @param connected the number of client connections, including the operator's own connection
  * @param redirections a counter that changes whenever the server rejects a command because it does not own the slot
+ * @param usedMsetex whether the server's statistics show {@code MSETEX}. The operator reads them only on versions
+ *     that mishandle that command
  * @param traits the client behaviours that a maintenance would disturb, such as blocking commands. The operator
  *     collects them only in a dry run
  * @param failure why the operator could not list the connections
@@ -18,6 +20,7 @@ public record ClientActivity(
         long shardChannels,
         long cachedScripts,
         long redirections,
+        boolean usedMsetex,
         Set<ClientTrait> traits,
         Optional<String> failure) {
     public static final ClientActivity NONE = new ClientActivity(0, 0, 0, 0);
@@ -32,11 +35,15 @@ public record ClientActivity(
     }
 
     public ClientActivity(long connected, long shardChannels, long cachedScripts, long redirections) {
-        this(connected, shardChannels, cachedScripts, redirections, Set.of(), Optional.empty());
+        this(connected, shardChannels, cachedScripts, redirections, false, Set.of(), Optional.empty());
     }
 
     public ClientActivity listed(Set<ClientTrait> found, Optional<String> error) {
-        return new ClientActivity(connected, shardChannels, cachedScripts, redirections, found, error);
+        return new ClientActivity(connected, shardChannels, cachedScripts, redirections, usedMsetex, found, error);
+    }
+
+    public ClientActivity withMsetex(boolean used) {
+        return new ClientActivity(connected, shardChannels, cachedScripts, redirections, used, traits, failure);
     }
 
     public boolean hasOtherConnections() {

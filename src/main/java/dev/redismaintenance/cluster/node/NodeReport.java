@@ -21,7 +21,7 @@ import java.util.TreeMap;
  * @param loading      whether it is reading its data from disk
  * @param settings     the run-time settings that were asked for ({@link Setting}); one that the server does not know is absent
  * @param rows         its {@code CLUSTER NODES}
- * @param way          how it lets slots move
+ * @param way          the best way that it offers to move slots, whatever its faults; see {@link #wayTo}
  * @param jobs         atomic migrations that it tells of, ended ones included
  * @param persistence  whether it can write to its disk
  * @param profile      its users, modules and function libraries
@@ -139,6 +139,10 @@ public record NodeReport(String flavour, String version, String runId, boolean s
         return setting(Setting.NODE_TIMEOUT).map(Long::parseLong).map(Duration::ofMillis);
     }
 
+    public Duration nodeTimeoutOrDefault() {
+        return nodeTimeout().orElse(Duration.ofSeconds(15));
+    }
+
     /** It knows no other node: a node that was reset, or has lost its memory. */
     public boolean alone() {
         return rows.stream().allMatch(NodeRow::myself);
@@ -149,8 +153,25 @@ public record NodeReport(String flavour, String version, String runId, boolean s
         return way == MoveWay.ATOMIC_FROM_SOURCE;
     }
 
-    /** The server sends its slots as jobs of its own, with the settings that concern those. */
-    public boolean sendsInJobs() {
-        return way == MoveWay.ATOMIC_FROM_SOURCE;
+    /** Returns whether its version has a fault that calls for the precaution. */
+    public boolean needs(Precaution precaution) {
+        return ServerFaults.demand(precaution, flavour, version);
+    }
+
+    /** Returns the best way to move slots to the target that both servers offer, and in which neither has a known fault. */
+    public MoveWay wayTo(NodeReport target) {
+        if (way != target.way || needs(Precaution.KEY_BY_KEY) || target.needs(Precaution.KEY_BY_KEY)) {
+            return MoveWay.KEY_BY_KEY;
+        }
+        boolean mayReject = target.needs(Precaution.KEY_BY_KEY_WITH_MIN_REPLICAS)
+                && target.setting(Setting.MIN_REPLICAS_TO_WRITE).filter(count -> !count.equals("0")).isPresent();
+        return mayReject ? MoveWay.KEY_BY_KEY : way;
+    }
+
+    /** Returns whether it can load every key that the source sends key by key, or at least rejects what it cannot read. */
+    public boolean readsKeysOf(NodeReport source) {
+        boolean misreads = needs(Precaution.NO_FOREIGN_LISTPACKS)
+                && needs(Precaution.COMPARE_LISTPACKS) != source.needs(Precaution.COMPARE_LISTPACKS);
+        return !misreads && format().readsKeysOf(source.format());
     }
 }

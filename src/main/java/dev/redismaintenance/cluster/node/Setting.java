@@ -37,8 +37,6 @@ public final class Setting {
     public static final List<String> ANNOUNCE_CLIENT_IPS = List.of("cluster-announce-client-ipv4", "cluster-announce-client-ipv6");
     /** What a server does with writes when its memory is full; any but {@code noeviction} and it drops keys for them. */
     public static final String MAXMEMORY_POLICY = "maxmemory-policy";
-    /** Threads that read and write for the main thread; see {@link MoveWay}. */
-    public static final String IO_THREADS = "io-threads";
     /** {@code yes}: servers replicate with TLS, and migrate slots so. */
     public static final String TLS_REPLICATION = "tls-replication";
     /** {@code yes}: the cluster bus speaks TLS, and no plain text. */
@@ -55,7 +53,7 @@ public final class Setting {
     public static final String STOP_WRITES = "stop-writes-on-bgsave-error";
     /** Milliseconds until a failover that was asked for is given up; Valkey since 8.1. */
     public static final String FAILOVER_TIMEOUT = "cluster-manual-failover-timeout";
-    /** {@code yes}: statistics by slot are kept; see {@code plan.KnownBugs}. */
+    /** {@code yes}: statistics by slot are kept; see {@link ServerFaults}. */
     public static final String SLOT_STATS = "cluster-slot-stats-enabled";
 
     public static final String MAX_CLIENTS = "maxclients";
@@ -90,7 +88,7 @@ public final class Setting {
     public static final List<String> PUT_BACK = Stream.of(CHANGED, CHANGED_BEFORE).flatMap(List::stream).toList();
     /** All that an observation asks for. */
     public static final List<String> READ = Stream.of(PUT_BACK,
-            List.of(MIN_REPLICAS_TO_WRITE, ANNOUNCE_IP, MAXMEMORY_POLICY, IO_THREADS, REQUIRE_FULL_COVERAGE, SLOT_STATS, SAVE, STOP_WRITES,
+            List.of(MIN_REPLICAS_TO_WRITE, ANNOUNCE_IP, MAXMEMORY_POLICY, REQUIRE_FULL_COVERAGE, SLOT_STATS, SAVE, STOP_WRITES,
                     FAILOVER_TIMEOUT, TLS_REPLICATION, TLS_CLUSTER, TLS_CERTIFICATE_USER),
             ANNOUNCE_CLIENT_IPS, CLIENT_LIMITS, NOTICED,
             List.of(MAX_CLIENTS, KEYSPACE_EVENTS, APPEND_ONLY, APPEND_FSYNC, CLUSTER_DATABASES, OUTPUT_BUFFER_LIMIT, PRIMARY_USER),

@@ -2,6 +2,7 @@ package dev.redismaintenance.cluster.slots;
 
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.SlotRanges;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -35,6 +36,15 @@ public record Inventory(NodeId node, SlotRanges counted, Map<Integer, Content> s
     /** Were all of these counted? */
     public boolean covers(SlotRanges some) {
         return some.minus(counted).isEmpty();
+    }
+
+    /**
+     * Returns the keys of these slots that must not move key by key. A server that {@code MIGRATE} blocks for its node timeout is marked
+     * as failed, so half of that time is the limit.
+     */
+    public List<BigKey> tooBig(SlotRanges some, Duration nodeTimeout) {
+        return bigKeys.stream().filter(key -> some.contains(key.slot()) && key.blocks().multipliedBy(2).compareTo(nodeTimeout) > 0)
+                .toList();
     }
 
     public long keys(int slot) {

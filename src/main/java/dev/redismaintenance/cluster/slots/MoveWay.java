@@ -1,6 +1,6 @@
 package dev.redismaintenance.cluster.slots;
 
-/** How a server lets slots move to another primary. Found out by asking the server, not by its version. */
+/** How a server lets slots move to another primary. {@code NodeReport.wayTo} chooses between two servers. */
 public enum MoveWay {
     /** {@code CLUSTER MIGRATESLOTS} on the source (Valkey 9): the servers move whole ranges, keys never lie half here, half there. */
     ATOMIC_FROM_SOURCE("the servers' own atomic migration (CLUSTER MIGRATESLOTS)"),

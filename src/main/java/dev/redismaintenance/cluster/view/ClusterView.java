@@ -116,6 +116,12 @@ public final class ClusterView {
         return SlotRanges.of(openSlots.stream().filter(which).map(OpenSlot::slot).toList());
     }
 
+    /** Returns whether the node is an end of an open slot or of an atomic migration. */
+    public boolean movesSlots(NodeId node) {
+        return openSlots().stream().anyMatch(slot -> slot.source().equals(node) || slot.target().equals(node))
+                || activeJobs().stream().anyMatch(job -> job.source().equals(node) || job.target().equals(node));
+    }
+
     public Optional<Member> member(NodeId id) {
         return Optional.ofNullable(members.get(id));
     }

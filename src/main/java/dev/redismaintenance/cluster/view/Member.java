@@ -125,6 +125,12 @@ public record Member(NodeId id, Address address, Role role, Optional<NodeId> pri
                 .map(NodeReport::replication).filter(r -> r.linkUp() && !r.syncing()).isPresent();
     }
 
+    /** Returns whether this replica may be loading a full copy. A server that does not answer could also be loading its own files. */
+    public boolean loadsCopy() {
+        return role == Role.REPLICA && report.map(r -> r.loading() && r.replication().syncing())
+                .orElseGet(() -> problem.filter(why -> why.contains(Probe.LOADING)).isPresent());
+    }
+
     /** Returns whether this replica neither receives its primary's stream nor a full copy. */
     public boolean cutOffFromPrimary() {
         return role == Role.REPLICA && report.map(NodeReport::replication).filter(r -> !r.linkUp() && !r.syncing()).isPresent();

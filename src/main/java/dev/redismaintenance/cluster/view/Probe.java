@@ -10,6 +10,8 @@ import java.util.Optional;
  * @param problem why the server did not answer, in words for a person; empty when there is a report
  */
 public record Probe(PodFacts pod, Optional<NodeReport> report, Optional<String> problem) {
+    /** Is part of the problem of a server that answers nothing but INFO while it loads. */
+    public static final String LOADING = "is loading its data";
 
     public static Probe answered(PodFacts pod, NodeReport report) {
         return new Probe(pod, Optional.of(report), Optional.empty());

@@ -65,7 +65,7 @@ public record StepRunner(Kubernetes kubernetes, Servers servers, OperatorMemory 
                 // whoever still knows it could tell the others again when their ban is over
                 forEach(s.by(), id -> servers.forget(endpoint(seen, id), s.dead()));
             }
-            case Step.CountSlots s -> known.workers().count(pod, s.slots(), seen.endpoints(), seen.onlyKeyByKey());
+            case Step.CountSlots s -> known.workers().count(pod, s.slots(), seen.endpoints(), seen.countedByKey(s.slots().keySet()));
             case Step.MoveSlots s -> {
                 List<NodeId> primaries =
                         seen.situation().view().all().stream().filter(m -> m.role() == Role.PRIMARY).map(Member::id).toList();

@@ -74,6 +74,15 @@ public record Observation(
                 .collect(Collectors.toSet());
     }
 
+    /** Returns those of the servers whose count must look at every key, because their slots may move key by key. */
+    public Set<NodeId> countedByKey(Set<NodeId> servers) {
+        return servers.stream()
+                .flatMap(id -> situation.view().member(id).stream())
+                .filter(m -> Room.mayMoveKeyByKey(situation.view(), m, situation.rights().keyLoss()))
+                .map(Member::id)
+                .collect(Collectors.toSet());
+    }
+
     /** Returns a text for messages that names the Secret and key of the password used for the pod's server. */
     public Optional<String> passwordSource() {
         return situation

@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -94,9 +95,10 @@ public final class SlotCountCache {
                 .removeIf(count ->
                         count.isOver(now) || (crowded && count.claimed().get()));
         Map<NodeId, Inventory> counted = new HashMap<>(seen.situation().slots().counted());
+        Set<NodeId> byKey = seen.countedByKey(step.slots().keySet());
         for (Map.Entry<NodeId, SlotRanges> wanted : step.slots().entrySet()) {
             Key key = new Key(
-                    wanted.getKey(), wanted.getValue(), seen.onlyKeyByKey().contains(wanted.getKey()));
+                    wanted.getKey(), wanted.getValue(), byKey.contains(wanted.getKey()));
             // The planner asks for the same node a second time if its keys have changed too much, so the cached count
             // is dropped.
             if (counted.containsKey(key.node())) {

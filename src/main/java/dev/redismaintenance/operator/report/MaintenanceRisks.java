@@ -143,9 +143,7 @@ final class MaintenanceRisks {
         }
         // A failover during a key-by-key migration does not heal by itself, because a node that imports a slot ignores
         // what other nodes say about the slot's owner (clusterUpdateSlotsConfigWith).
-        if (ends.stream()
-                .flatMap(m -> Room.way(m, s.rights().keyLoss()).stream())
-                .anyMatch(MoveWay.KEY_BY_KEY::equals)) {
+        if (ends.stream().anyMatch(this::movesKeyByKey)) {
             sentences.add(
                     "While slots move key by key, a failover at either end leaves slots unavailable until the operator has "
                             + "completed their move, or the failed node is back");
@@ -169,8 +167,12 @@ final class MaintenanceRisks {
      */
     private boolean forgetsOpenSlots(Member end) {
         return end.report().filter(r -> r.flavour().equals("redis")).isPresent()
-                && Room.way(end, s.rights().keyLoss()).equals(Optional.of(MoveWay.KEY_BY_KEY))
+                && movesKeyByKey(end)
                 && canFailOver(end);
+    }
+
+    private boolean movesKeyByKey(Member end) {
+        return Room.mayMoveKeyByKey(s.view(), end, s.rights().keyLoss());
     }
 
     private boolean canHandOverOldData(Member end) {

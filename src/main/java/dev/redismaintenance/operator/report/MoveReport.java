@@ -53,8 +53,7 @@ final class MoveReport {
     private MoveStatus moving(SlotsSeen.Working w) {
         MoveStatus move = new MoveStatus();
         List<Transfer> transfers = w.transfers();
-        s.view().member(transfers.get(0).from()).flatMap(source -> Room.way(source, s.rights().keyLoss()))
-                .ifPresent(way -> move.setWay(way.words()));
+        move.setWay(Room.way(s.view(), transfers.get(0), s.rights().keyLoss()).words());
         move.setTotalBytes(w.bytes());
         move.setPercent(w.bytes() == 0 ? 0 : (int) Math.min(99, w.moved() * 100 / w.bytes()));
         long rate = w.millis() == 0 ? 0 : w.moved() * MILLIS / w.millis();

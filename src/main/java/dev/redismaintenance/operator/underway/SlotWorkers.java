@@ -147,16 +147,16 @@ public final class SlotWorkers {
     /**
      * Counts, several servers side by side, unless something is being done for this pod already.
      *
-     * @param noFork the servers that have no room for an atomic migration, whose slots will move key by key
+     * @param byKey the servers whose slots may move key by key
      */
-    public void count(String pod, Map<NodeId, SlotRanges> slots, Map<NodeId, Endpoint> endpoints, Set<NodeId> noFork) {
+    public void count(String pod, Map<NodeId, SlotRanges> slots, Map<NodeId, Endpoint> endpoints, Set<NodeId> byKey) {
         Desk desk = desk(pod);
         Queue<Map.Entry<NodeId, SlotRanges>> queue = new ConcurrentLinkedQueue<>(new TreeMap<>(slots).entrySet());
         Task task = new Task(List.of(), 0, clock.instant(), Math.max(1, Math.min(COUNTED_AT_ONCE, slots.size())), () -> true);
         begin(desk, task, () -> {
             for (Map.Entry<NodeId, SlotRanges> e = queue.poll(); e != null && !task.stop; e = queue.poll()) {
                 Endpoint server = endpoint(endpoints, e.getKey());
-                Inventory inventory = noFork.contains(e.getKey()) ? work.countEveryKey(server, e.getKey(), e.getValue(), task)
+                Inventory inventory = byKey.contains(e.getKey()) ? work.countEveryKey(server, e.getKey(), e.getValue(), task)
                         : work.count(server, e.getKey(), e.getValue(), task);
                 if (!task.stop) {
                     desk.counted.put(e.getKey(), inventory);

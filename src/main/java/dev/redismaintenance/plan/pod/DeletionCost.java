@@ -12,6 +12,7 @@ import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.Trouble;
+import dev.redismaintenance.plan.slots.KeysLeftBehind;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -245,7 +246,8 @@ public enum DeletionCost {
     private static DeletionCost ofEmpty(Situation s, Member node) {
         if (s.mark().filter(mark -> !mark.open()).isPresent()) {
             boolean empty = node.report().filter(r -> r.keys() == 0).isPresent();
-            return !movesSlots(s.view(), node.id()) && (empty || areShardsServed(s)) ? COPY : UNKNOWN;
+            boolean leftBehind = KeysLeftBehind.againstRelease(s.view(), node).isPresent();
+            return !movesSlots(s.view(), node.id()) && !leftBehind && (empty || areShardsServed(s)) ? COPY : UNKNOWN;
         }
         boolean empty = node.report().filter(r -> r.keys() == 0).isPresent();
         if (!empty
@@ -258,12 +260,7 @@ public enum DeletionCost {
     }
 
     static boolean movesSlots(ClusterView view, NodeId node) {
-        return view.openSlots().stream()
-                        .anyMatch(slot ->
-                                slot.source().equals(node) || slot.target().equals(node))
-                || view.activeJobs().stream()
-                        .anyMatch(
-                                job -> job.source().equals(node) || job.target().equals(node));
+        return view.movesSlots(node);
     }
 
     private static boolean serves(Member primary) {

@@ -26,6 +26,7 @@ import dev.redismaintenance.plan.member.Succession;
 import dev.redismaintenance.plan.replica.ChainedReplicas;
 import dev.redismaintenance.plan.replica.ShardCopies;
 import dev.redismaintenance.plan.replica.StandIn;
+import dev.redismaintenance.plan.slots.KeysLeftBehind;
 import dev.redismaintenance.plan.slots.LeftOpen;
 import dev.redismaintenance.plan.slots.MigrationPause;
 import dev.redismaintenance.plan.slots.StaleImportCanceller;
@@ -56,6 +57,7 @@ import java.util.stream.Stream;
  * <li>A primary gives up its slots in the safest way that there is ({@link DemotionPlanner}). Replicas that still follow it then are sent to the new
  *     primary ({@link ChainedReplicas}).</li>
  * <li>A replica's duty goes to a spare that is pinned to the shard and in sync before the node lets go; without a spare it stays.</li>
+ * <li>A primary that has keys but no slots is not released ({@link KeysLeftBehind}).</li>
  * <li>Nothing left to do: the gates are asked once more, and only when they pass is the node in maintenance. Where other nodes of its
  *     machine have still to follow, it waits for them ({@link MaintenanceScope}).</li>
  * </ol>
@@ -89,7 +91,7 @@ public final class EnterPlanner {
                         planner::find, planner::admit, planner::snapshot, planner::close, planner::unreadable, planner::stopMoves,
                         planner::reunite, planner::mend,
                         planner::rejoin, planner::lastCopy, planner::finishHalfWay, planner::giveUpSlots,
-                        planner::gatherReplicas, planner::moveReplicaDuty)
+                        planner::gatherReplicas, planner::moveReplicaDuty, planner::keysLeftBehind)
                 .flatMap(step -> step.get().stream()).findFirst().orElseGet(planner::settle);
         return new ArrivingPods(situation).awaitInstead(BlockedStopAdvice.addTo(UpdateAdvice.addTo(next, situation), situation));
     }
@@ -299,6 +301,10 @@ public final class EnterPlanner {
     private boolean hasOther(Member primary, Member replica) {
         return s.view().replicasOf(primary.id()).stream().anyMatch(r -> !r.id().equals(replica.id()) && r.inSync() && !r.failing()
                 && !departure.release().leaving().contains(r.id()));
+    }
+
+    private Optional<Decision> keysLeftBehind() {
+        return s.target().flatMap(node -> KeysLeftBehind.againstRelease(s.view(), node));
     }
 
     private Decision settle() {

@@ -3,14 +3,11 @@ package dev.redismaintenance.plan.rehearsal;
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.node.Memory;
 import dev.redismaintenance.cluster.node.NodeReport;
-import dev.redismaintenance.cluster.slots.MoveWay;
-import dev.redismaintenance.cluster.slots.Transfer;
 import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.gate.Room;
 import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.SlotPlan;
 import dev.redismaintenance.plan.Step;
-import java.util.Optional;
 
 /**
  * How much does a step copy, and how long is that likely to take? Bytes are those that were counted, or the source's dataset. The rates
@@ -34,16 +31,8 @@ record Estimate(long bytes, long seconds) {
 
     private static Estimate moving(Step.MoveSlots move, Situation s) {
         long bytes = SlotPlan.of(move.transfers(), s.slots().counted()).incoming().values().stream().mapToLong(Long::longValue).sum();
-        boolean atomic = true;
-        for (Transfer t : move.transfers()) {
-            atomic &= way(s.view(), t.from()).equals(way(s.view(), t.to()))
-                    && s.view().member(t.from()).flatMap(m -> Room.way(m, s.rights().keyLoss())).filter(MoveWay::atomic).isPresent();
-        }
+        boolean atomic = move.transfers().stream().allMatch(t -> Room.way(s.view(), t, s.rights().keyLoss()).atomic());
         return of(bytes, atomic ? ATOMIC : KEY_BY_KEY);
-    }
-
-    private static Optional<MoveWay> way(ClusterView view, NodeId id) {
-        return view.report(id).map(NodeReport::way);
     }
 
     private static long dataset(ClusterView view, NodeId primary) {

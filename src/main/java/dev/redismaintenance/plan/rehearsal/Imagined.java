@@ -96,7 +96,10 @@ final class Imagined {
             more.merge(t.from(), -keys, Long::sum);
             more.merge(t.to(), keys, Long::sum);
         }
-        ClusterView view = s.view().afterMoves(transfers).withReports(more.keySet(), (id, r) -> r.with(Math.max(0, r.keys() + more.get(id))));
+        ClusterView moved = s.view().afterMoves(transfers);
+        // keys that were written after the count move too
+        ClusterView view = moved.withReports(more.keySet(),
+                (id, r) -> r.with(moved.members().get(id).voter() ? Math.max(0, r.keys() + more.get(id)) : 0));
         return s.with(Redescribed.of(s.view(), view.closed(SlotRanges.union(transfers.stream().map(Transfer::slots)))));
     }
 

@@ -178,7 +178,7 @@ public final class Candidates {
         if (from.report().isEmpty() || to.report().isEmpty()) {
             return Optional.of((from.report().isEmpty() ? from : to).name() + " does not answer");
         }
-        Optional<String> bug = KnownBugs.againstPromotion(to);
+        Optional<String> bug = FailoverFaults.against(view, from, to);
         if (bug.isPresent()) {
             return bug;
         }

@@ -4,6 +4,7 @@ import dev.redismaintenance.cluster.node.DataFormat;
 import dev.redismaintenance.cluster.node.NodeReport;
 import dev.redismaintenance.cluster.node.Setting;
 import dev.redismaintenance.cluster.slots.KeyLoss;
+import dev.redismaintenance.cluster.slots.MoveWay;
 import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.gate.Room;
 import java.util.Optional;
@@ -65,8 +66,8 @@ public final class TakeoverChecks {
     public static boolean readsSlotsOf(Member taker, Member giver) {
         return taker.report().isEmpty()
                 || giver.report().isEmpty()
-                || (atomic(taker) && atomic(giver) && Room.cannotFork(giver).isEmpty())
-                || format(taker).readsKeysOf(format(giver));
+                || Room.way(giver, taker, KeyLoss.NONE) == MoveWay.ATOMIC_FROM_SOURCE
+                || taker.report().get().readsKeysOf(giver.report().get());
     }
 
     /**
@@ -93,9 +94,5 @@ public final class TakeoverChecks {
 
     private static DataFormat format(Member m) {
         return m.report().map(NodeReport::format).orElseThrow();
-    }
-
-    private static boolean atomic(Member m) {
-        return m.report().filter(NodeReport::sendsInJobs).isPresent();
     }
 }

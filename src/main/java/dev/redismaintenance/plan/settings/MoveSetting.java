@@ -3,6 +3,7 @@ package dev.redismaintenance.plan.settings;
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.node.NodeReport;
 import dev.redismaintenance.cluster.node.Setting;
+import dev.redismaintenance.cluster.slots.MoveWay;
 import dev.redismaintenance.cluster.slots.Transfer;
 import dev.redismaintenance.gate.Room;
 import dev.redismaintenance.plan.Decision;
@@ -85,7 +86,7 @@ public enum MoveSetting {
             return Optional.empty();
         }
         List<Transfer> forked = transfers.stream()
-                .filter(t -> s.view().member(t.from()).filter(m -> Room.onlyKeyByKey(m, s.rights().keyLoss())).isEmpty()).toList();
+                .filter(t -> Room.way(s.view(), t, s.rights().keyLoss()) == MoveWay.ATOMIC_FROM_SOURCE).toList();
         Set<NodeId> givers = forked.stream().map(Transfer::from).collect(Collectors.toCollection(TreeSet::new));
         Set<NodeId> takers = forked.stream().map(Transfer::to).filter(id -> !givers.contains(id))
                 .collect(Collectors.toCollection(TreeSet::new));
@@ -110,7 +111,7 @@ public enum MoveSetting {
 
     private boolean isToBeChanged(Situation s, NodeId server) {
         Optional<String> recorded = s.recorded().flatMap(r -> r.placement().setting(server, setting)).filter(this::holdsUp);
-        Optional<NodeReport> report = s.view().report(server).filter(NodeReport::sendsInJobs);
+        Optional<NodeReport> report = s.view().report(server);
         return recorded.isPresent() && recorded.equals(report.flatMap(r -> r.setting(setting)));
     }
 }

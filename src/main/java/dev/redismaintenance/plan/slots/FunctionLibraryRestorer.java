@@ -53,7 +53,7 @@ public final class FunctionLibraryRestorer {
         boolean lost =
                 node.profile().filter(p -> p.hasLibraries() && !mayRestore(p)).isPresent();
         // Redis's atomic slot migration copies the function libraries with the slots, so it loses none.
-        return lost && node.report().filter(r -> r.way().bringsLibraries()).isEmpty()
+        return lost && node.report().filter(r -> r.wayTo(r).bringsLibraries()).isEmpty()
                 ? Optional.of(node.name()
                         + " must stop replicating to take its slots back, which deletes its function libraries: grant +"
                         + OptionalPermission.FUNCTION_LIST.right() + " +" + OptionalPermission.FUNCTION_LOAD.right()

@@ -149,7 +149,20 @@ public final class SlotsBack {
                     + ", which is not healthy").collect(Collectors.joining("; "))
                     + ". Fix this, name another snapshot in snapshotName, or set skipShardsRestore: true"));
         }
-        return unfit(missing).or(() -> mismatched(missing)).or(() -> count(missing)).or(() -> blocked(missing));
+        return unfit(missing).or(() -> mismatched(missing)).or(() -> unsafe(missing)).or(() -> count(missing))
+                .or(() -> blocked(missing));
+    }
+
+    /** A failover from a stand-in moves no slot. */
+    private Optional<Decision> unsafe(SlotRanges missing) {
+        Member node = s.target().orElseThrow();
+        return standIn(node).isPresent() ? Optional.empty()
+                : MigrationHazards.msetex(s.view(), s.view().ownersOf(missing)).or(() -> KeysLeftBehind.againstReturn(s.view(), node));
+    }
+
+    private Optional<Decision> tooBig(SlotRanges missing) {
+        return MigrationHazards.tooBigKeys(s, transfers(missing))
+                .map(why -> Decisions.refuse(Reason.KeyTooBig, why + ", or set skipShardsRestore: true"));
     }
 
     /** Before the first slot is opened: one that the node turns out not to be able to take would stay half-way. */
@@ -203,7 +216,8 @@ public final class SlotsBack {
                     + "answer CLUSTERDOWN"));
         }
         SlotRanges missing = missing();
-        Optional<Decision> waiting = failed().or(() -> count(missing)).or(() -> blocked(missing));
+        Optional<Decision> waiting = unsafe(missing).or(this::failed).or(() -> count(missing)).or(() -> blocked(missing))
+                .or(() -> tooBig(missing));
         if (waiting.isPresent()) {
             return waiting;
         }
@@ -259,7 +273,8 @@ public final class SlotsBack {
         Map<NodeId, SlotRanges> uncounted = new TreeMap<>();
         s.view().ownersOf(missing).forEach(m -> uncounted.put(m.id(), m.slots().common(missing)));
         uncounted.entrySet().removeIf(e -> Optional.ofNullable(s.slots().counted().get(e.getKey()))
-                .filter(i -> i.covers(e.getValue()) && Room.suffices(i, s.view().members().get(e.getKey()), s.rights().keyLoss()))
+                .filter(i -> i.covers(e.getValue()))
+                .filter(i -> Room.suffices(i, s.view(), s.view().members().get(e.getKey()), s.rights().keyLoss()))
                 .isPresent());
         if (uncounted.isEmpty()) {
             return Optional.empty();

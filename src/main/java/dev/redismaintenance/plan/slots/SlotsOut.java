@@ -3,13 +3,9 @@ package dev.redismaintenance.plan.slots;
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.SlotRanges;
-import dev.redismaintenance.cluster.node.NodeReport;
-import dev.redismaintenance.cluster.node.Setting;
-import dev.redismaintenance.cluster.slots.BigKey;
 import dev.redismaintenance.cluster.slots.Inventory;
 import dev.redismaintenance.cluster.slots.KeyLoss;
 import dev.redismaintenance.cluster.slots.Transfer;
-import dev.redismaintenance.cluster.text.Plural;
 import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.cluster.view.Placement;
@@ -31,7 +27,6 @@ import dev.redismaintenance.plan.replica.TakeoverChecks;
 import dev.redismaintenance.plan.replica.TakeoverNotes;
 import dev.redismaintenance.plan.settings.MoveSetting;
 import dev.redismaintenance.plan.settings.Pin;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -85,14 +80,13 @@ public final class SlotsOut {
         // what would refuse anyway does so before the servers are troubled with counting
         List<Verdict> before = Decisions.ask(s, emptied(), away, departure.touched());
         Optional<Decision> uncounted = Decisions.blocked(SafetyCheckPhase.SLOT_PLANNING, before, Reason.GateRefused).or(this::nobodyAble)
-                .or(() -> permissionsMissing(away)).or(this::count).or(this::librariesMissing);
+                .or(this::msetex).or(() -> permissionsMissing(away)).or(this::count).or(this::librariesMissing);
         if (uncounted.isPresent()) {
             return uncounted;
         }
         SlotPlan plan = plan(target.slots());
         List<Verdict> verdicts = Decisions.askForSlots(s, plan, away, departure.touched());
-        return blocked(plan, verdicts).map(this::withWhoCannot)
-                .or(() -> tooBig().map(why -> new Decision.Refuse(Reason.KeyTooBig, why, verdicts)));
+        return blocked(plan, verdicts).map(this::withWhoCannot).or(() -> tooBig(plan, verdicts));
     }
 
     /** A count needs permissions too, but its failure would name only the first that is missing. */
@@ -118,6 +112,10 @@ public final class SlotsOut {
         }
         if (s.slots().moving()) {
             return Optional.of(watch());
+        }
+        Optional<Decision> unsafe = msetex();
+        if (unsafe.isPresent()) {
+            return unsafe;
         }
         if (s.slots().failure().filter(f -> !f.outOfMemory()).isPresent()) {
             return s.slots().failure().map(f -> Decisions.wait(Reason.MovingSlots, "the migration of the slots of " + target.name()
@@ -213,8 +211,7 @@ public final class SlotsOut {
     }
 
     private boolean bringLibraries(NodeId taker) {
-        return !Room.onlyKeyByKey(target, s.rights().keyLoss()) && Stream.of(target.id(), taker)
-                .allMatch(id -> s.view().member(id).flatMap(Member::report).filter(report -> report.way().bringsLibraries()).isPresent());
+        return s.view().member(taker).filter(other -> Room.way(target, other, s.rights().keyLoss()).bringsLibraries()).isPresent();
     }
 
     private Optional<Decision> librariesMissing() {
@@ -230,7 +227,7 @@ public final class SlotsOut {
     private boolean stillTrue(Inventory inventory) {
         long now = target.report().map(r -> r.keys()).orElse(0L);
         long then = inventory.keys(target.slots());
-        return s.slots().moving() || inventory.covers(target.slots()) && Room.suffices(inventory, target, s.rights().keyLoss())
+        return s.slots().moving() || inventory.covers(target.slots()) && Room.suffices(inventory, s.view(), target, s.rights().keyLoss())
                 && Math.abs(now - then) <= Math.max(MANY, then / 4);
     }
 
@@ -269,16 +266,14 @@ public final class SlotsOut {
         return plan.unplaced() == 0 && plan.unplacedSlots().isEmpty() && !plan.transfers().isEmpty();
     }
 
-    /** A server that is blocked for long enough is taken for failed; half of that time is where caution ends. */
-    private Optional<String> tooBig() {
-        Duration timeout = target.report().flatMap(NodeReport::nodeTimeout).orElse(Duration.ofSeconds(15));
-        List<BigKey> keys = s.slots().counted().get(target.id()).bigKeys().stream()
-                .filter(k -> k.blocks().multipliedBy(2).compareTo(timeout) > 0).toList();
-        return keys.isEmpty() ? Optional.empty() : Optional.of(Plural.of(keys.size(), "key")
-                + " cannot move, because the servers would be blocked until they are reported as failed (" + Setting.NODE_TIMEOUT + " "
-                + timeout.toMillis() + " ms): "
-                + keys.stream().limit(3).map(BigKeyText::of).collect(Collectors.joining("; "))
-                + ". Split or delete them. Or add a replica or an empty node, and remove demoteNode, so that no slot has to move");
+    private Optional<Decision> msetex() {
+        return MigrationHazards.msetex(s.view(), List.of(target));
+    }
+
+    /** Asked before each move, because slots that were to move atomically may have to go key by key by now. */
+    private Optional<Decision> tooBig(SlotPlan plan, List<Verdict> verdicts) {
+        return MigrationHazards.tooBigKeys(s, plan.transfers()).map(why -> new Decision.Refuse(Reason.KeyTooBig,
+                why + ". Or add a replica or an empty node, and remove demoteNode, so that no slot has to move", verdicts));
     }
 
     private Decision watch() {
@@ -305,7 +300,8 @@ public final class SlotsOut {
         List<Transfer> now = whole.transfers().stream().map(t -> new Transfer(t.from(), t.to(), t.slots().common(going)))
                 .filter(t -> !t.slots().isEmpty()).toList();
         List<Verdict> verdicts = Decisions.askForSlots(s, whole, departure.steps(), Set.of(target.id()));
-        Optional<Decision> blocked = blocked(whole, othersTurnIsOver(verdicts)).or(() -> MigrationPause.await(s, now, Reason.MovingSlots));
+        Optional<Decision> blocked = blocked(whole, othersTurnIsOver(verdicts)).or(() -> tooBig(whole, verdicts))
+                .or(() -> MigrationPause.await(s, now, Reason.MovingSlots));
         if (blocked.isPresent()) {
             return blocked;
         }

@@ -3,17 +3,22 @@ package dev.redismaintenance.server.client;
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.SlotRanges;
 import dev.redismaintenance.cluster.node.NodeReport;
+import dev.redismaintenance.cluster.node.Precaution;
+import dev.redismaintenance.cluster.slots.BigKey;
 import dev.redismaintenance.cluster.slots.Inventory;
 import dev.redismaintenance.cluster.slots.KeyLoss;
 import dev.redismaintenance.cluster.slots.MoveWay;
 import dev.redismaintenance.cluster.slots.SlotJob;
 import dev.redismaintenance.cluster.slots.Transfer;
+import dev.redismaintenance.cluster.text.Bytes;
+import dev.redismaintenance.cluster.text.Plural;
 import dev.redismaintenance.server.Endpoint;
 import dev.redismaintenance.server.ServerException;
 import dev.redismaintenance.server.Servers;
 import dev.redismaintenance.server.SlotWork;
 import dev.redismaintenance.server.atomic.AtomicMove;
 import dev.redismaintenance.server.atomic.RedisAtomicMove;
+import dev.redismaintenance.server.atomic.SourceTrim;
 import dev.redismaintenance.server.atomic.UnderWay;
 import dev.redismaintenance.server.atomic.ValkeyJobs;
 import dev.redismaintenance.server.keybykey.KeyByKeyMove;
@@ -22,6 +27,7 @@ import dev.redismaintenance.server.slots.KeyCount;
 import dev.redismaintenance.server.slots.Libraries;
 import dev.redismaintenance.server.slots.Owners;
 import dev.redismaintenance.server.slots.SlotCount;
+import dev.redismaintenance.server.slots.StreamSlots;
 import dev.redismaintenance.server.wire.Exchange;
 import dev.redismaintenance.server.wire.Line;
 import java.time.Duration;
@@ -29,14 +35,23 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** {@link SlotWork} over the network: asks both servers which way they know, and takes the best that both do. For any number of threads. */
+/** {@link SlotWork} over the network: takes the best way that is safe between the two servers. For any number of threads. */
 public final class JedisSlotWork implements SlotWork {
 
-    private final Servers servers = new JedisServers();
+    private final Servers servers;
     /** Waits ten seconds for an answer: a server that deletes the keys of a job answers nothing meanwhile. */
     private final Exchange exchange = new Exchange(Duration.ofSeconds(2), Duration.ofSeconds(10));
     private final UnderWay underWay = new UnderWay();
     private final WaysInUse ways = new WaysInUse();
+
+    public JedisSlotWork() {
+        this(new JedisServers());
+    }
+
+    /** @param servers gives the reports from which the way is chosen */
+    public JedisSlotWork(Servers servers) {
+        this.servers = servers;
+    }
 
     /**
      * Before an atomic move each slot's share of the data is enough. Not where servers drop keys to make room, which are set alike in a cluster: one
@@ -45,14 +60,15 @@ public final class JedisSlotWork implements SlotWork {
     @Override
     public Inventory count(Endpoint server, NodeId node, SlotRanges slots, Listener listener) throws ServerException {
         NodeReport report = servers.report(server);
-        if (report.way().atomic() && !report.evicts()) {
+        boolean atomic = report.wayTo(report).atomic();
+        if (atomic && !report.evicts()) {
             try (Line line = exchange.open(server)) {
                 return SlotCount.inventory(line, node, slots);
             }
         }
         Inventory every = countEveryKey(server, node, slots, listener);
         // an atomic job copies in another process, and no key is so big that it would have to be told: 206 MB held clients up for 26 ms (measured, 9.1)
-        return report.way().atomic() ? new Inventory(node, slots, every.slots(), false, List.of(), every.libraries()) : every;
+        return atomic ? new Inventory(node, slots, every.slots(), false, List.of(), every.libraries()) : every;
     }
 
     @Override
@@ -62,15 +78,17 @@ public final class JedisSlotWork implements SlotWork {
 
     /**
      * What is half-way key by key is finished that way first: servers refuse atomic jobs while a slot is open. And so go slots of which the
-     * target has {@link #leftOver keys}, since that way clears them.
+     * target has {@link #leftOver keys}, since that way clears them. Slots with streams go last, because the atomic tasks bring
+     * the function libraries that a move key by key demands.
      */
     @Override
     public void move(Order order, Listener listener) throws ServerException {
         NodeReport source = servers.report(order.source());
         NodeReport target = servers.report(order.target());
-        MoveWay way = order.mayFork() && source.way() == target.way() ? source.way() : MoveWay.KEY_BY_KEY;
+        requireNoWritesLeftBehind(order, target);
+        MoveWay way = order.mayFork() ? source.wayTo(target) : MoveWay.KEY_BY_KEY;
         if (way == MoveWay.KEY_BY_KEY || replacesLibrary(order, source, target)) {
-            move(order, MoveWay.KEY_BY_KEY, listener);
+            moveKeyByKey(order, listener);
             return;
         }
         SlotRanges first = Owners.openSlots(source.own()).plus(Owners.openSlots(target.own())).common(order.transfer().slots());
@@ -78,12 +96,61 @@ public final class JedisSlotWork implements SlotWork {
             first = first.plus(leftOver(order, target));
         }
         if (!first.isEmpty()) {
-            move(part(order, first), MoveWay.KEY_BY_KEY, listener);
+            moveKeyByKey(part(order, first), listener);
         }
-        SlotRanges rest = order.transfer().slots().minus(first);
+        SlotRanges streams = withStreams(order, source, listener).minus(first);
+        SlotRanges rest = order.transfer().slots().minus(first).minus(streams);
         if (!rest.isEmpty() && !listener.stopped()) {
             moveWhole(part(order, rest), way, listener);
         }
+        if (!streams.isEmpty() && !listener.stopped()) {
+            moveKeyByKey(part(order, streams), listener);
+        }
+    }
+
+    /** Slots that a task is moving already stay with it: Redis refuses to open them. */
+    private SlotRanges withStreams(Order order, NodeReport source, Listener listener) throws ServerException {
+        if (!source.needs(Precaution.STREAMS_KEY_BY_KEY)) {
+            return SlotRanges.NONE;
+        }
+        SlotRanges going = SlotRanges.union(source.jobs().stream().filter(SlotJob::active).map(SlotJob::slots));
+        try (Line line = exchange.open(order.source())) {
+            return StreamSlots.on(line, listener).common(order.transfer().slots()).minus(going);
+        }
+    }
+
+    /** A move deletes the {@link #leftOver keys} that the target has in the slots. Where MSETEX can have written them, they are no copies. */
+    private void requireNoWritesLeftBehind(Order order, NodeReport target) throws ServerException {
+        if (!target.needs(Precaution.NO_MOVE_UNDER_MSETEX)) {
+            return;
+        }
+        SlotRanges closed = order.transfer().slots().minus(Owners.openSlots(target.own()));
+        SlotRanges slots = leftOver(part(order, closed), target);
+        if (!slots.isEmpty()) {
+            throw new ServerException(ServerException.Kind.Refused, order.target() + " has keys in " + Plural.of(slots.count(), "slot")
+                    + " that it does not own, such as slot " + slots.stream().findFirst().orElseThrow() + ", and they may be writes of "
+                    + "MSETEX. Write them again through the cluster, and then run CLUSTER FLUSHSLOT there for each such slot");
+        }
+    }
+
+    /**
+     * Looks for keys that are too big first. The planner has not done so if it expected an atomic move. Open slots are finished in
+     * any case.
+     */
+    private void moveKeyByKey(Order order, Listener listener) throws ServerException {
+        NodeReport source = servers.report(order.source());
+        SlotRanges closed = order.transfer().slots().common(source.own().slots()).minus(Owners.openSlots(source.own()));
+        if (order.inventory().filter(inventory -> !inventory.exact()).isPresent() && !closed.isEmpty()) {
+            Inventory counted = countEveryKey(order.source(), order.transfer().from(), closed, listener);
+            List<BigKey> tooBig = counted.tooBig(closed, source.nodeTimeoutOrDefault());
+            if (!tooBig.isEmpty()) {
+                BigKey key = tooBig.getFirst();
+                throw new ServerException(ServerException.Kind.Refused, "slot " + key.slot() + " has to move key by key, but a "
+                        + key.type() + " of " + Bytes.text(key.bytes()) + " in it would block " + order.source()
+                        + " until it is reported as failed. Split or delete that key");
+            }
+        }
+        move(order, MoveWay.KEY_BY_KEY, listener);
     }
 
     @Override
@@ -117,7 +184,7 @@ public final class JedisSlotWork implements SlotWork {
             if (!dropping && !ValkeyJobs.refusedForModule(e.getMessage())) {
                 throw e;
             }
-            move(order, MoveWay.KEY_BY_KEY, listener);
+            moveKeyByKey(order, listener);
         }
     }
 
@@ -171,6 +238,7 @@ public final class JedisSlotWork implements SlotWork {
                 new AtomicMove(source, target, order, listener, underWay, exchange).run();
             } else {
                 new RedisAtomicMove(source, target, order, listener).run();
+                SourceTrim.await(source, listener);
             }
         } finally {
             underWay.ended(order);

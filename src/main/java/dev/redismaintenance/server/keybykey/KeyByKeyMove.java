@@ -33,8 +33,8 @@ import java.util.Optional;
  * closed.</li>
  * <li>Where the target has no room for all of them and the order allows it, their keys are deleted ({@link KeyDropper}) and the slots go
  * empty: filled to the brim, a target that evicts nothing would refuse what clients write.</li>
- * <li>Stopped, no room, a target that lacks {@link Libraries} of the source, or {@link TargetReplicationWait} that stay behind: the
- * open group is finished, no other is opened.</li>
+ * <li>Stopped, no room, {@link MsetexWatch}, a target that lacks {@link Libraries} of the source, or {@link TargetReplicationWait} that
+ * stay behind: the open group is finished, no other is opened.</li>
  * <li>When all have arrived, {@link StrayCopies} are deleted.</li>
  * </ol>
  * Properties:
@@ -127,6 +127,7 @@ public final class KeyByKeyMove {
 
             boolean empty = order.allowed() == KeyLoss.DROPPED
                     && memory.lacksRoomFor(groups.stream().mapToLong(SlotGroup::bytes).sum()).isPresent();
+            MsetexWatch msetex = new MsetexWatch(source.first(), target.first());
             SlotGroup last = SlotGroup.NONE;
             for (SlotGroup group : groups) {
                 boolean begun = group.slots().intersects(start.open());
@@ -135,8 +136,8 @@ public final class KeyByKeyMove {
                     break;
                 }
                 Optional<ServerException> full = empty ? Optional.empty() : memory.lacksRoomFor(group.bytes());
-                Optional<ServerException> refused = !begun && lacking.isPresent() ? lacking
-                        : full.filter(e -> !mayDropFor(e)).or(() -> behind);
+                Optional<ServerException> unsafe = begun ? Optional.empty() : msetex.objection().or(() -> lacking);
+                Optional<ServerException> refused = unsafe.or(() -> full.filter(e -> !mayDropFor(e))).or(() -> behind);
                 if (refused.isPresent()) {
                     states.close(last.slots());
                     ended(last);

@@ -66,6 +66,11 @@ public final class InfoText {
         return field("valkey_version").orElseGet(() -> required("redis_version"));
     }
 
+    /** Returns whether the section {@code commandstats} counts a call of the command. */
+    public boolean hasRun(String command) {
+        return field("cmdstat_" + command).map(InfoText::parts).filter(stats -> !"0".equals(stats.get("calls"))).isPresent();
+    }
+
     /** The numbers of those that hold keys, ascending. */
     public List<Integer> databases() {
         return numbered("db");

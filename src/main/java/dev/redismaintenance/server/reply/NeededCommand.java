@@ -48,7 +48,7 @@ public enum NeededCommand {
     SELECT(Need.MOVE, "select", "The source runs it on the target. If a server has several databases, each is read.", "SELECT", "0"),
     ASKING(Need.MOVE, "asking", "Accesses keys of a slot that is being imported.", "ASKING"),
     UNLINK(Need.MOVE, "unlink", "Deletes copies that an interrupted migration left, and with allowKeyLoss: Drop the keys for which there is no room.", "UNLINK", "key"),
-    SCAN(Need.MOVE, "scan", "Finds the keys of slots with very many keys.", "SCAN", "0"),
+    SCAN(Need.MOVE, "scan", "Finds the keys of slots with very many keys, and on Redis the slots with streams.", "SCAN", "0"),
     MEMORY_USAGE(Need.MOVE, "memory|usage", "Finds keys that block a server while they migrate.", "MEMORY", "USAGE", "key"),
     TYPE(Need.MOVE, "type", "Reads the type of such a key.", "TYPE", "key");
 

@@ -1,5 +1,6 @@
 package dev.redismaintenance.server.reply;
 
+import dev.redismaintenance.cluster.view.Probe;
 import dev.redismaintenance.server.Endpoint;
 import dev.redismaintenance.server.ServerException;
 import dev.redismaintenance.server.ServerException.Kind;
@@ -33,7 +34,7 @@ public final class Refusals {
             return notPermitted(server, List.of(deniedCommand(reply.text()).orElse(command.toString())));
         }
         if (reply.is("LOADING")) {
-            return new ServerException(Kind.Loading, server + " is loading its data and answers after that");
+            return new ServerException(Kind.Loading, server + " " + Probe.LOADING + " and answers after that");
         }
         if (reply.text().startsWith("ERR This instance has cluster support disabled")) {
             return new ServerException(Kind.NotClusterMode, server + " runs without cluster mode (cluster-enabled no): it has no slots to "

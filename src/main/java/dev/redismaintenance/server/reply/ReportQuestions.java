@@ -43,9 +43,7 @@ public final class ReportQuestions {
         InfoText cluster = InfoText.parse(text(replies.get(1)));
         InfoText info = InfoText.parse(text(replies.get(INFO)));
         Map<String, String> settings = settings(replies.subList(SETTINGS, VALKEY_JOBS));
-        WayAnswers way = WayAnswers.of(replies.get(VALKEY_JOBS), replies.get(REDIS_JOBS), info.flavour(), info.version(),
-                settings.getOrDefault(Setting.IO_THREADS, "1"), settings.getOrDefault(Setting.TLS_REPLICATION, "no"))
-                .beside(text(replies.get(INFO)));
+        WayAnswers way = WayAnswers.of(replies.get(VALKEY_JOBS), replies.get(REDIS_JOBS)).beside(text(replies.get(INFO)));
         return new NodeReport(info.flavour(), info.version(), info.required("run_id"), cluster.required("cluster_state").equals("ok"),
                 cluster.requiredNumber("cluster_current_epoch"), info.keys(), info.yes("loading") || info.yes("async_loading"),
                 info.replication(), info.memory(), settings, rows, way.way(), way.jobs(), info.persistence(settings));

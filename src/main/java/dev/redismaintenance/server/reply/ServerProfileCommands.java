@@ -2,6 +2,8 @@ package dev.redismaintenance.server.reply;
 
 import dev.redismaintenance.cluster.client.ClientActivity;
 import dev.redismaintenance.cluster.node.OptionalPermission;
+import dev.redismaintenance.cluster.node.Precaution;
+import dev.redismaintenance.cluster.node.ServerFaults;
 import dev.redismaintenance.cluster.node.ServerProfile;
 import dev.redismaintenance.cluster.node.UserAndModuleUsage;
 import java.util.ArrayList;
@@ -24,6 +26,7 @@ import java.util.stream.Stream;
 public final class ServerProfileCommands {
     private static final Command USERS = Command.of("ACL", "USERS");
     private static final Command PRIMARY_AUTH = Command.of("CONFIG", "GET", "masterauth");
+    private static final Command STATISTICS = Command.of("INFO", "commandstats");
     private static final String MODULE = "module:name=";
 
     /** Valkey 9.1 lists its built-in Lua engine as a module. Other servers have the engine without listing it. */
@@ -34,8 +37,10 @@ public final class ServerProfileCommands {
 
     private static final Pattern COUNT = Pattern.compile("count=(\\d{1,18})");
     private static final Pattern SOME_LIBRARIES = Pattern.compile("number_of_libraries:[1-9]");
+    private static final Pattern VALKEY_VERSION = Pattern.compile("valkey_version:(\\S+)");
 
     private final String infoText;
+    private final boolean mishandlesMsetex;
     private final boolean hasPrimaryAuth;
     private final boolean hasLibraries;
     private final Set<OptionalPermission> denied = EnumSet.noneOf(OptionalPermission.class);
@@ -48,6 +53,8 @@ public final class ServerProfileCommands {
     public ServerProfileCommands(List<Reply> replies) {
         List<Reply> own = replies.subList(ReportQuestions.COMMANDS.size(), replies.size());
         this.infoText = textOrNothing(replies.get(ReportQuestions.INFO));
+        Matcher valkey = VALKEY_VERSION.matcher(infoText);
+        this.mishandlesMsetex = valkey.find() && ServerFaults.demand(Precaution.NO_MOVE_UNDER_MSETEX, "valkey", valkey.group(1));
         this.hasPrimaryAuth = own.get(0) instanceof Reply.Items pair
                 && pair.items().size() == 2
                 && !pair.items().get(1).isEmpty();
@@ -98,6 +105,9 @@ public final class ServerProfileCommands {
         if (!denied.contains(OptionalPermission.ACL_USERS)) {
             commands.add(USERS);
         }
+        if (mishandlesMsetex) {
+            commands.add(STATISTICS);
+        }
         libraries.ifPresent(commands::add);
         return commands;
     }
@@ -127,7 +137,18 @@ public final class ServerProfileCommands {
                 digests,
                 denied,
                 UserAndModuleUsage.NONE,
-                clients(info));
+                clients(info).withMsetex(usedMsetex()));
+    }
+
+    private boolean usedMsetex() {
+        if (!mishandlesMsetex) {
+            return false;
+        }
+        Reply reply = secondReplies.get(second().indexOf(STATISTICS));
+        if (reply instanceof Reply.Text statistics) {
+            return InfoText.parse(statistics.text()).hasRun("msetex");
+        }
+        throw new IllegalArgumentException("INFO commandstats is no text: " + reply);
     }
 
     private static ClientActivity clients(InfoText info) {

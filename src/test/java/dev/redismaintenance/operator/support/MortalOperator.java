@@ -36,7 +36,8 @@ public final class MortalOperator {
         });
         int last = Integer.parseInt(args[2]);
         KubernetesClient client = ApiClients.builder().withConfig(Config.fromKubeconfig(new File(args[0]))).build();
-        new RunningOperator(client, args[1], k -> mortal(Kubernetes.class, k, last), s -> mortal(Servers.class, s, last), Pace.DEFAULT, LEASE);
+        RunningOperator.trustingValkey(client, args[1], k -> mortal(Kubernetes.class, k, last), s -> mortal(Servers.class, s, last),
+                Pace.DEFAULT, LEASE);
         System.out.println(STARTED);
         Thread.currentThread().join();
     }

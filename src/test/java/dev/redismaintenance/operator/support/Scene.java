@@ -126,6 +126,16 @@ public final class Scene implements AutoCloseable {
         operator = Optional.of(started);
     }
 
+    /** Replaces the operator by one that lets Valkey 9.1 migrate atomically. */
+    public Scene trustingValkey() {
+        stopOperator();
+        RunningOperator started = RunningOperator.trustingValkey(ground.account(), ground.namespace, brake.on(Kubernetes.class),
+                brake.on(Servers.class), QUICK, Duration.ofSeconds(15));
+        invariants.on(started);
+        operator = Optional.of(started);
+        return this;
+    }
+
     /** The kinds of the steps that the operator has taken. */
     public List<String> steps() {
         return operator.orElseThrow().steps();

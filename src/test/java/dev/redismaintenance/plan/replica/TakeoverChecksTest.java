@@ -222,7 +222,7 @@ class TakeoverChecksTest {
         story.off()
                 .isRefused(
                         Reason.CannotRestore,
-                        "which runs valkey 9.1.2, and cache-1 with valkey 8.1.1 cannot read its keys: update it");
+                        "which runs valkey 9.1.5, and cache-1 with valkey 8.1.1 cannot read its keys: update it");
         update(story, Flavour.VALKEY_9, "cache-1");
         story.leaves();
         assertEquals(SlotRanges.of(5461, 10921), story.cluster().slots("cache-1"));

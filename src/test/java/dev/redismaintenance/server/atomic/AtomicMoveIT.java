@@ -16,6 +16,7 @@ import dev.redismaintenance.cluster.slots.Transfer;
 import dev.redismaintenance.memory.Values;
 import dev.redismaintenance.server.AnyData;
 import dev.redismaintenance.server.ConnectionSettings;
+import dev.redismaintenance.server.FixedValkey;
 import dev.redismaintenance.server.Flavour;
 import dev.redismaintenance.server.LocalServer;
 import dev.redismaintenance.server.Operator;
@@ -69,7 +70,7 @@ class AtomicMoveIT {
     private static final SlotRanges HALF = SlotRanges.of(0, 2730);
 
     private final JedisServers servers = new JedisServers();
-    private final JedisSlotWork work = new JedisSlotWork();
+    private final JedisSlotWork work = FixedValkey.slotWork();
     private final List<LocalServer> all = new ArrayList<>();
     private LocalServer x;
     private LocalServer a;

@@ -97,23 +97,11 @@ class SlotJobsTextTest {
 
     @Test
     void the_way_is_what_the_server_knows_and_the_account_may_ask() {
-        assertEquals(MoveWay.ATOMIC_FROM_SOURCE, WayAnswers.of(NOTHING, UNKNOWN, "valkey", "9.0.1", "1", "no").way());
-        assertEquals(MoveWay.ATOMIC_FROM_TARGET, WayAnswers.of(UNKNOWN, NOTHING, "redis", "8.4.0", "8", "no").way());
-        assertEquals(MoveWay.KEY_BY_KEY, WayAnswers.of(UNKNOWN, UNKNOWN, "redis", "8.0.6", "1", "no").way());
-        assertEquals(MoveWay.KEY_BY_KEY, WayAnswers.of(FORBIDDEN, UNKNOWN, "valkey", "9.1.2", "1", "no").way());
-        assertEquals(1, WayAnswers.of(UNKNOWN, redisJob("import", "none"), "redis", "8.4.0", "1", "no").jobs().size());
-    }
-
-    @Test
-    void threads_of_valkey_before_9_0_6_and_9_1_2_break_atomic_migrations() {
-        assertEquals(MoveWay.KEY_BY_KEY, WayAnswers.of(NOTHING, UNKNOWN, "valkey", "9.1.1", "3", "no").way());
-        assertEquals(MoveWay.KEY_BY_KEY, WayAnswers.of(NOTHING, UNKNOWN, "valkey", "9.0.5", "2", "no").way());
-        assertEquals(MoveWay.ATOMIC_FROM_SOURCE, WayAnswers.of(NOTHING, UNKNOWN, "valkey", "9.0.11", "2", "no").way());
-        assertEquals(MoveWay.KEY_BY_KEY, WayAnswers.of(NOTHING, UNKNOWN, "valkey", "9.0.11", "2", "yes").way());
-        assertEquals(MoveWay.ATOMIC_FROM_SOURCE, WayAnswers.of(NOTHING, UNKNOWN, "valkey", "9.1.2", "2", "yes").way());
-        assertEquals(MoveWay.ATOMIC_FROM_SOURCE, WayAnswers.of(NOTHING, UNKNOWN, "valkey", "9.1.2", "3", "no").way());
-        assertEquals(MoveWay.ATOMIC_FROM_SOURCE, WayAnswers.of(NOTHING, UNKNOWN, "valkey", "10.0.0", "3", "no").way());
-        assertEquals(MoveWay.ATOMIC_FROM_SOURCE, WayAnswers.of(NOTHING, UNKNOWN, "valkey", "unstable", "3", "no").way());
+        assertEquals(MoveWay.ATOMIC_FROM_SOURCE, WayAnswers.of(NOTHING, UNKNOWN).way());
+        assertEquals(MoveWay.ATOMIC_FROM_TARGET, WayAnswers.of(UNKNOWN, NOTHING).way());
+        assertEquals(MoveWay.KEY_BY_KEY, WayAnswers.of(UNKNOWN, UNKNOWN).way());
+        assertEquals(MoveWay.KEY_BY_KEY, WayAnswers.of(FORBIDDEN, UNKNOWN).way());
+        assertEquals(1, WayAnswers.of(UNKNOWN, redisJob("import", "none")).jobs().size());
     }
 
     /** The set of fields has grown from version to version. */
@@ -121,20 +109,20 @@ class SlotJobsTextTest {
     void an_answer_of_another_form_costs_only_the_atomic_way() {
         Reply later = new Reply.Nested(List.of(new Reply.Nested(List.of(new Reply.Text("name"), new Reply.Items(List.of("a", "b"))))));
         for (Reply strange : List.of(later, job("source_node", "1"), new Reply.Text("strange"))) {
-            assertEquals(new WayAnswers(MoveWay.KEY_BY_KEY, List.of()), WayAnswers.of(strange, UNKNOWN, "valkey", "10.0.0", "1", "no"));
-            assertEquals(new WayAnswers(MoveWay.KEY_BY_KEY, List.of()), WayAnswers.of(UNKNOWN, strange, "redis", "9.0.0", "1", "no"));
+            assertEquals(new WayAnswers(MoveWay.KEY_BY_KEY, List.of()), WayAnswers.of(strange, UNKNOWN));
+            assertEquals(new WayAnswers(MoveWay.KEY_BY_KEY, List.of()), WayAnswers.of(UNKNOWN, strange));
         }
     }
 
     /** Lines as 9.1.2 writes them; its Lua is a module too. */
     @Test
     void a_module_that_has_not_declared_that_it_stands_atomic_migrations_keeps_its_server_from_them() {
-        WayAnswers atomic = WayAnswers.of(NOTHING, UNKNOWN, "valkey", "9.1.2", "1", "no");
+        WayAnswers atomic = WayAnswers.of(NOTHING, UNKNOWN);
         String lua = "# Modules\r\nmodule:name=lua,ver=1,api=1,filters=0,usedby=[],using=[],options=[handle-repl-async-load|handle-atomic-slot-migration]\r\n";
         assertEquals(MoveWay.ATOMIC_FROM_SOURCE, atomic.beside(lua).way());
         assertEquals(MoveWay.KEY_BY_KEY,
                 atomic.beside(lua + "module:name=json,ver=10002,api=1,filters=0,usedby=[],using=[],options=[handle-io-errors]\r\n").way());
-        WayAnswers fromTarget = WayAnswers.of(UNKNOWN, NOTHING, "redis", "8.4.0", "1", "no");
+        WayAnswers fromTarget = WayAnswers.of(UNKNOWN, NOTHING);
         assertEquals(MoveWay.ATOMIC_FROM_TARGET, fromTarget.beside("module:name=vectorset,ver=1,options=[]").way(),
                 "Redis has no such rule");
     }

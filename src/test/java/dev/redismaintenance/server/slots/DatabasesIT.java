@@ -8,6 +8,7 @@ import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.SlotRanges;
 import dev.redismaintenance.cluster.slots.Inventory;
 import dev.redismaintenance.server.ConnectionSettings;
+import dev.redismaintenance.server.FixedValkey;
 import dev.redismaintenance.server.Flavour;
 import dev.redismaintenance.server.KeyByKey;
 import dev.redismaintenance.server.LocalServer;
@@ -126,7 +127,7 @@ class DatabasesIT {
     @Test
     void atomically_they_do_and_are_counted() throws Exception {
         fill();
-        JedisSlotWork work = new JedisSlotWork();
+        JedisSlotWork work = FixedValkey.slotWork();
         assertAllMove(work.count(cluster.source.endpoint(), cluster.id(cluster.source), SLOTS, new Steps()), work::move);
     }
 
@@ -139,7 +140,7 @@ class DatabasesIT {
                 line.requireOk("MIGRATE", line.ask("MIGRATE", cluster.target.address(), "6379", ThreePrimaries.key(5, 1), String.valueOf(database), "1000"));
             }
         }
-        new JedisSlotWork().move(cluster.order(SLOTS), new Steps());
+        FixedValkey.slotWork().move(cluster.order(SLOTS), new Steps());
         assertAllArrived();
     }
 
@@ -156,7 +157,7 @@ class DatabasesIT {
         }
         cluster.tell(cluster.target, "CLUSTER", "SETSLOT", "9", "STABLE");
         assertEquals(3, new JedisServers().keysInSlot(cluster.target.endpoint(), 9));
-        new JedisSlotWork().move(cluster.order(SLOTS), new Steps());
+        FixedValkey.slotWork().move(cluster.order(SLOTS), new Steps());
         assertAllArrived();
         for (int database : USED) {
             try (Line line = in(cluster.target, database)) {
@@ -222,7 +223,7 @@ class DatabasesIT {
         fill();
         cluster.target.restart("--cluster-databases", "2");
         cluster.awaitAgreement();
-        for (Way way : List.<Way>of(keyByKey::move, new JedisSlotWork()::move)) {
+        for (Way way : List.<Way>of(keyByKey::move, FixedValkey.slotWork()::move)) {
             ServerException told = assertThrows(ServerException.class, () -> way.move(cluster.order(SLOTS), new Steps()));
             assertTrue(told.getMessage().contains("has no database 3") && told.getMessage().contains("set cluster-databases"), told.getMessage());
         }

@@ -36,7 +36,7 @@ final class OperatorProcess implements AutoCloseable {
             return;
         }
         RunningOperator operator =
-                new RunningOperator(ground.client, trial.cluster.namespace(), k -> k, servers, Pace.DEFAULT, LEASE);
+                RunningOperator.trustingValkey(ground.client, trial.cluster.namespace(), k -> k, servers, Pace.DEFAULT, LEASE);
         AtomicReference<String> last = new AtomicReference<>("");
         operator.tell((resource, decision) -> {
             String text = decision.getClass().getSimpleName() + " " + decision.reason() + ": " + decision.message();

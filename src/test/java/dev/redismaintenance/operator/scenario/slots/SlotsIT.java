@@ -298,7 +298,7 @@ class SlotsIT {
     }
 
     private RunningOperator operator() {
-        return new RunningOperator(ground.account(), ground.namespace);
+        return RunningOperator.trustingValkey(ground.account(), ground.namespace);
     }
 
     private List<Event> events() {

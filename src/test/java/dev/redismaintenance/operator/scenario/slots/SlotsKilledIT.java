@@ -56,12 +56,12 @@ class SlotsKilledIT {
             Placement before = cluster.placement();
             maintenances.on("patch", SOURCE);
             killWhileMoving(Reason.MovingSlots, this::ready);
-            try (RunningOperator last = new RunningOperator(ground.account(), ground.namespace)) {
+            try (RunningOperator last = RunningOperator.trustingValkey(ground.account(), ground.namespace)) {
                 maintenances.awaitReady("patch", Reason.InMaintenance);
             }
             maintenances.delete("patch");
             killWhileMoving(Reason.TakingSlotsBack, () -> maintenances.get("patch").isEmpty());
-            try (RunningOperator last = new RunningOperator(ground.account(), ground.namespace)) {
+            try (RunningOperator last = RunningOperator.trustingValkey(ground.account(), ground.namespace)) {
                 maintenances.awaitGone("patch");
             }
             Traffic.Report report = traffic.stop();
@@ -85,7 +85,7 @@ class SlotsKilledIT {
                 Awaitility.await("copied").atMost(Duration.ofSeconds(60)).until(() -> migrating(cluster));
             }
             maintenances.delete("patch");
-            try (RunningOperator second = new RunningOperator(ground.account(), ground.namespace)) {
+            try (RunningOperator second = RunningOperator.trustingValkey(ground.account(), ground.namespace)) {
                 maintenances.awaitGone("patch");
             }
             assertFalse(migrating(cluster));
@@ -131,7 +131,7 @@ class SlotsKilledIT {
     }
 
     private void killedInTheMiddle(String image, String victim, Reason when) {
-        try (RedisCluster cluster = cluster(image); RunningOperator operator = new RunningOperator(ground.account(), ground.namespace);
+        try (RedisCluster cluster = cluster(image); RunningOperator operator = RunningOperator.trustingValkey(ground.account(), ground.namespace);
                 Traffic traffic = Traffic.on(cluster).opsPerSecond(500).start()) {
             Placement before = cluster.placement();
             maintenances.on("patch", SOURCE, spec -> spec.setMaxConcurrentMoves(2));
@@ -184,7 +184,7 @@ class SlotsKilledIT {
 
     /** @param back the pod that somebody gives the role back to afterwards; empty where the maintenance does it */
     private void replacedInTheMiddle(String image, BiConsumer<RedisCluster, Traffic> replace, String back) {
-        try (RedisCluster cluster = cluster(image, 1); RunningOperator operator = new RunningOperator(ground.account(), ground.namespace)) {
+        try (RedisCluster cluster = cluster(image, 1); RunningOperator operator = RunningOperator.trustingValkey(ground.account(), ground.namespace)) {
             long keys = cluster.keys();
             Placement before = cluster.placement();
             try (Traffic traffic = Traffic.on(cluster).opsPerSecond(500).start()) {

@@ -19,6 +19,7 @@ import dev.redismaintenance.operator.support.Scene;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.server.reply.NeededCommand;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
+import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -36,7 +37,8 @@ class SlotsTlsIT {
                 .primaries(3).replicasPerPrimary(0).smallSecondShard()
                 .tls().password("pa55word-of-the-servers").acl("maintainer", PASSWORD, rules)
                 .args("--cluster-node-timeout", "5000", "--save", "3600 1").create();
-                RunningOperator operator = new RunningOperator(ground.account(), ground.namespace, k -> k, s -> s, Scene.QUICK);
+                RunningOperator operator = RunningOperator.trustingValkey(ground.account(), ground.namespace, k -> k, s -> s, Scene.QUICK,
+                        Duration.ofSeconds(15));
                 Traffic traffic = Traffic.on(cluster).opsPerSecond(500).start()) {
             cluster.loadData(5_000_000);
             ground.client.resource(new SecretBuilder().withNewMetadata().withNamespace(ground.namespace).withName("maintainer").endMetadata()
