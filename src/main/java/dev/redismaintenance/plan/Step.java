@@ -28,7 +28,7 @@ public sealed interface Step {
         CountSlots("Counts the keys and bytes of slots. Looks at every key if they migrate key by key, or if full servers evict keys. "
                 + "Changes nothing."),
         RecordTransfers("Records in the snapshot where the slots of the node will move, before the first one does."),
-        MoveSlots("Migrates slots from one primary to another: atomically if the servers support it, otherwise key by key."),
+        MoveSlots("Migrates slots from one primary to another: atomically if the servers can do that safely, otherwise key by key."),
         Adopt("CLUSTER SETSLOT NODE for slots without an owner, on the node that has their keys."),
         StopSlots("Stops a slot migration. No slot stays open."),
         Meet("CLUSTER MEET: adds a node to the cluster again after a reset, or tells a node its new address."),

@@ -6,11 +6,11 @@ import dev.redismaintenance.cluster.slots.Inventory;
 import dev.redismaintenance.cluster.slots.Transfer;
 import dev.redismaintenance.memory.Values;
 import dev.redismaintenance.server.Endpoint;
+import dev.redismaintenance.server.FixedValkey;
 import dev.redismaintenance.server.ServerException;
 import dev.redismaintenance.server.Servers;
 import dev.redismaintenance.server.SlotWork;
 import dev.redismaintenance.server.client.JedisServers;
-import dev.redismaintenance.server.client.JedisSlotWork;
 import dev.redismaintenance.tools.bench.Stage.Seat;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,7 +23,7 @@ import java.util.concurrent.Future;
 /** The operator's own work on slots, as many transfers at once as {@code maxConcurrentMoves} says; the counting before it is part of the time. */
 final class OurMove implements Contender {
     private final int atOnce;
-    private final SlotWork work = new JedisSlotWork();
+    private final SlotWork work = FixedValkey.slotWork();
     private final Servers servers = new JedisServers();
 
     private record Part(Seat from, Seat to, SlotRanges slots) {

@@ -53,6 +53,9 @@ final class Page {
 
             ### Job size on Valkey 9
 
+            `ours` and `ours-2` are made to migrate atomically on Valkey 9.1. The operator itself does so only from 9.1.5 on, because of
+            [faults of the earlier versions](../reference/server-faults.md). On those, a maintenance moves slots key by key.
+
             A Valkey source accepts no writes while it deletes the keys of a finished job, so a larger job means a longer pause. The tool
             moves all slots of a target in one job. The operator limits a job to %,d keys, so its pauses do not grow with the number of
             keys in the shard. Each job costs time, because the source forks only at the next tick of its 100 ms timer. `cli-atomic-small`

@@ -49,7 +49,8 @@ final class ServerBenchResult {
             findings.add("The operator is faster than the servers' own tool on " + Markdown.and(faster) + ".");
         }
         compared.forEach(server -> findings.addAll(fasterAlternatives(server)));
-        return "\n**Moving slots.** Pairs of figures are for the way out and the way back.\n\n"
+        return "\n**Moving slots.** Pairs of figures are for the way out and the way back.\n"
+                + "On Valkey 9, the operator migrates this fast only [where it does so atomically](../slot-migration.md#method).\n\n"
                 + Markdown.table(
                         List.of(
                                 "server",

@@ -287,6 +287,10 @@ final class RestraintCluster {
      */
     void requireNoMigration() {
         requireNeverSent("cluster|setslot", "cluster|migrateslots");
+        requireSlotsAsFormed();
+    }
+
+    void requireSlotsAsFormed() {
         Set<List<String>> now = slotRanges();
         require(now.equals(slotsAsFormed), "slots have moved: the shards have " + now);
     }

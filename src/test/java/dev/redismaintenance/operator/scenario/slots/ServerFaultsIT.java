@@ -6,11 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.redismaintenance.api.ConditionType;
+import dev.redismaintenance.ground.RedirectedCommands;
+import dev.redismaintenance.ground.RepeatedWrites;
+import dev.redismaintenance.ground.WholeValue;
 import dev.redismaintenance.kubernetes.pod.MarkText;
-import dev.redismaintenance.operator.support.RedirectedCommands;
-import dev.redismaintenance.operator.support.RepeatedWrites;
 import dev.redismaintenance.operator.support.Scene;
-import dev.redismaintenance.operator.support.WholeValue;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.tier.Core;
 import dev.redismaintenance.tier.Variants;
@@ -39,8 +39,8 @@ class ServerFaultsIT {
     void increments_during_a_migration_stay_in_their_database() {
         scene = new Scene(VALKEY, spec -> spec.smallSecondShard().args("--cluster-databases", "2"));
         String key = tag() + "counter";
-        try (RedirectedCommands first = new RedirectedCommands(scene.cluster, 0);
-                RedirectedCommands second = new RedirectedCommands(scene.cluster, 1);
+        try (RedirectedCommands first = client(0);
+                RedirectedCommands second = client(1);
                 RepeatedWrites writes = new RepeatedWrites(_ -> first.send("INCR", key))) {
             second.send("SET", key, 0);
             writes.awaitMore(10);
@@ -59,7 +59,7 @@ class ServerFaultsIT {
     void pending_entries_of_trimmed_messages_stay(String image) {
         scene = new Scene(image, spec -> spec.smallSecondShard());
         String stream = tag() + "stream";
-        try (RedirectedCommands client = new RedirectedCommands(scene.cluster, 0)) {
+        try (RedirectedCommands client = client(0)) {
             client.send("XGROUP", "CREATE", stream, "group", 0, "MKSTREAM");
             IntStream.range(0, 1200).forEach(i -> client.send("XADD", stream, "*", "number", i));
             client.send("XREADGROUP", "GROUP", "group", "consumer", "STREAMS", stream, ">");
@@ -79,7 +79,7 @@ class ServerFaultsIT {
     void no_slot_moves_while_a_client_sends_msetex() {
         scene = new Scene(VALKEY, spec -> spec.smallSecondShard());
         String tag = tag();
-        try (RedirectedCommands client = new RedirectedCommands(scene.cluster, 0);
+        try (RedirectedCommands client = client(0);
                 RepeatedWrites writes = new RepeatedWrites(i -> msetex(client, tag + i))) {
             writes.awaitMore(10);
             begin();
@@ -115,7 +115,7 @@ class ServerFaultsIT {
         String tag = tag();
         begin();
         awaitInMaintenance();
-        try (RedirectedCommands client = new RedirectedCommands(scene.cluster, 0);
+        try (RedirectedCommands client = client(0);
                 Jedis emptied = scene.cluster.jedis(POD)) {
             IntStream.range(0, 7).forEach(i -> msetex(client, tag + i));
             scene.awaitLooks();
@@ -146,7 +146,7 @@ class ServerFaultsIT {
         String key = tag() + "key";
         try (Jedis primary = scene.cluster.jedis(POD);
                 Jedis loading = scene.cluster.jedis("cache-7");
-                RedirectedCommands client = new RedirectedCommands(scene.cluster, 0)) {
+                RedirectedCommands client = client(0)) {
             assertEquals(scene.cluster.nodeId(POD), scene.placement().of(loading.clusterMyId()).primaryId());
             loading.configSet("key-load-delay", "40000");
             primary.sendCommand(() -> "DEBUG".getBytes(UTF_8), "CHANGE-REPL-ID");
@@ -164,7 +164,13 @@ class ServerFaultsIT {
     }
 
     private String tag() {
-        return RedirectedCommands.tagsOn(scene.cluster, POD, 1).getFirst();
+        try (Jedis owner = scene.cluster.jedis(POD)) {
+            return RedirectedCommands.tagsOn(owner, 1).getFirst();
+        }
+    }
+
+    private RedirectedCommands client(int database) {
+        return new RedirectedCommands(scene.cluster.address(POD), database);
     }
 
     private static void msetex(RedirectedCommands client, String key) {

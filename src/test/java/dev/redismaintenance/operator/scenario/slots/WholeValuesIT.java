@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import dev.redismaintenance.ground.ClusterSpec;
-import dev.redismaintenance.operator.support.RedirectedCommands;
-import dev.redismaintenance.operator.support.RepeatedWrites;
+import dev.redismaintenance.ground.RedirectedCommands;
+import dev.redismaintenance.ground.RepeatedWrites;
+import dev.redismaintenance.ground.WholeValue;
 import dev.redismaintenance.operator.support.Scene;
-import dev.redismaintenance.operator.support.WholeValue;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.tier.Variants;
 import java.util.ArrayList;
@@ -17,6 +17,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import redis.clients.jedis.Jedis;
 
 /**
  * Each key of the shard that moves has a twin in a shard that stays. Both get the same writes, so they must have the same
@@ -77,7 +78,7 @@ class WholeValuesIT {
     }
 
     private void movesThereAndBack(int databases) {
-        IntStream.range(0, databases).forEach(database -> clients.add(new RedirectedCommands(scene.cluster, database)));
+        IntStream.range(0, databases).forEach(database -> clients.add(new RedirectedCommands(scene.cluster.address("cache-1"), database)));
         List<Twins> written = create("written", LARGE);
         List<Twins> all = new ArrayList<>(written);
         all.addAll(create("small", 8));
@@ -105,8 +106,8 @@ class WholeValuesIT {
 
     /** All databases have keys of the same names, with different values. Each kind has a slot of its own. */
     private List<Twins> create(String name, int elements) {
-        List<String> moving = RedirectedCommands.tagsOn(scene.cluster, "cache-1", Kind.values().length);
-        String staying = RedirectedCommands.tagsOn(scene.cluster, "cache-0", 1).getFirst();
+        List<String> moving = tagsOn("cache-1", Kind.values().length);
+        String staying = tagsOn("cache-0", 1).getFirst();
         List<Twins> created = new ArrayList<>();
         for (int database = 0; database < clients.size(); database++) {
             for (Kind kind : Kind.values()) {
@@ -118,6 +119,12 @@ class WholeValuesIT {
             }
         }
         return created;
+    }
+
+    private List<String> tagsOn(String pod, int count) {
+        try (Jedis owner = scene.cluster.jedis(pod)) {
+            return RedirectedCommands.tagsOn(owner, count);
+        }
     }
 
     private void fill(Twins twins, String key, int first, int end) {

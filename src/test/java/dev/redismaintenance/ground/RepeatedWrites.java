@@ -1,4 +1,4 @@
-package dev.redismaintenance.operator.support;
+package dev.redismaintenance.ground;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

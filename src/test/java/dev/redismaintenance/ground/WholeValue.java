@@ -1,4 +1,4 @@
-package dev.redismaintenance.operator.support;
+package dev.redismaintenance.ground;
 
 import java.util.List;
 import java.util.Map;

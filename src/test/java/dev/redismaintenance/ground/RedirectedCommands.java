@@ -1,6 +1,5 @@
-package dev.redismaintenance.operator.support;
+package dev.redismaintenance.ground;
 
-import dev.redismaintenance.ground.RedisCluster;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -25,20 +24,18 @@ public final class RedirectedCommands implements AutoCloseable {
     private final Map<HostAndPort, Jedis> connections = new HashMap<>();
     private HostAndPort server;
 
-    public RedirectedCommands(RedisCluster cluster, int database) {
+    public RedirectedCommands(HostAndPort first, int database) {
         this.database = database;
-        this.server = cluster.address("cache-1");
+        this.server = first;
     }
 
-    /** Returns hash tags of slots that the pod owns. */
-    public static List<String> tagsOn(RedisCluster cluster, String pod, int count) {
-        try (Jedis owner = cluster.jedis(pod)) {
-            return IntStream.iterate(0, i -> i + 1)
-                    .mapToObj(i -> "{" + i + "}")
-                    .filter(tag -> serves(owner, tag))
-                    .limit(count)
-                    .toList();
-        }
+    /** Returns hash tags of slots that the server owns. */
+    public static List<String> tagsOn(Jedis owner, int count) {
+        return IntStream.iterate(0, i -> i + 1)
+                .mapToObj(i -> "{" + i + "}")
+                .filter(tag -> serves(owner, tag))
+                .limit(count)
+                .toList();
     }
 
     private static boolean serves(Jedis server, String key) {
