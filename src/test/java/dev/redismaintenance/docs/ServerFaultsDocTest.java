@@ -25,7 +25,8 @@ class ServerFaultsDocTest {
 
     @Test
     void the_page_of_known_faults_is_current() {
-        GeneratedDocs.check(Path.of("docs/reference/server-faults.md"), PAGE.formatted(table("valkey"), table("redis")));
+        GeneratedDocs.check(
+                Path.of("docs/reference/server-faults.md"), PAGE.formatted(table("valkey"), table("redis")));
     }
 
     private static String table(String flavour) {

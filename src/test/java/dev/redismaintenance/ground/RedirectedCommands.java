@@ -50,7 +50,8 @@ public final class RedirectedCommands implements AutoCloseable {
     /** Returns the answer as a text, a number, a list of these, or null. */
     public Object send(Object... words) {
         byte[] command = bytes(words[0]);
-        byte[][] arguments = Arrays.stream(words).skip(1).map(RedirectedCommands::bytes).toArray(byte[][]::new);
+        byte[][] arguments =
+                Arrays.stream(words).skip(1).map(RedirectedCommands::bytes).toArray(byte[][]::new);
         boolean asking = false;
         for (int i = 0; i < MOST_REDIRECTIONS; i++) {
             Jedis connection = connections.computeIfAbsent(server, this::connect);
@@ -82,7 +83,8 @@ public final class RedirectedCommands implements AutoCloseable {
     private static Object decoded(Object answer) {
         return switch (answer) {
             case byte[] text -> new String(text, StandardCharsets.ISO_8859_1);
-            case List<?> items -> items.stream().map(RedirectedCommands::decoded).toList();
+            case List<?> items ->
+                items.stream().map(RedirectedCommands::decoded).toList();
             case null, default -> answer;
         };
     }

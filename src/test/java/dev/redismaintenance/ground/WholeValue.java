@@ -19,10 +19,18 @@ public record WholeValue(String type, Object content, long expiresInMinute) {
         Object content = switch (type) {
             case "string" -> client.send("GET", key);
             case "list" -> client.send("LRANGE", key, 0, -1);
-            case "set" -> list(client.send("SMEMBERS", key)).stream().map(String::valueOf).sorted().toList();
+            case "set" ->
+                list(client.send("SMEMBERS", key)).stream()
+                        .map(String::valueOf)
+                        .sorted()
+                        .toList();
             case "zset" -> client.send("ZRANGE", key, 0, -1, "WITHSCORES");
             case "hash" -> hash(client, key, fieldsExpire);
-            case "stream" -> List.of(client.send("XRANGE", key, "-", "+"), client.send("XINFO", "GROUPS", key), pending(client, key));
+            case "stream" ->
+                List.of(
+                        client.send("XRANGE", key, "-", "+"),
+                        client.send("XINFO", "GROUPS", key),
+                        pending(client, key));
             default -> throw new AssertionError("the key " + key + " has the type " + type);
         };
         return new WholeValue(type, content, Math.floorDiv((Long) client.send("PEXPIRETIME", key), MINUTE));
@@ -48,8 +56,9 @@ public record WholeValue(String type, Object content, long expiresInMinute) {
             return fields;
         }
         List<Object> names = List.copyOf(fields.keySet());
-        List<?> expiries = list(client.send(Stream.concat(Stream.of("HPEXPIRETIME", key, "FIELDS", names.size()), names.stream())
-                .toArray()));
+        List<?> expiries =
+                list(client.send(Stream.concat(Stream.of("HPEXPIRETIME", key, "FIELDS", names.size()), names.stream())
+                        .toArray()));
         for (int i = 0; i < names.size(); i++) {
             fields.put(names.get(i), fields.get(names.get(i)) + " until " + expiries.get(i));
         }

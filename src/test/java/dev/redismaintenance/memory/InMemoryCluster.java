@@ -840,6 +840,7 @@ public final class InMemoryCluster implements Servers {
         target.become(Role.PRIMARY, Optional.empty(), target.slots().plus(slots), epoch, bus.now());
         if (!source.slots().minus(slots).isEmpty()) {
             source.become(Role.PRIMARY, Optional.empty(), source.slots().minus(slots), source.epoch(), bus.now());
+            source.data.keySet().removeIf(slots::contains);
         }
     }
 

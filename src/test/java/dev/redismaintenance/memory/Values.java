@@ -69,8 +69,22 @@ public final class Values {
 
     /** Returns the same report from another version of the server. */
     public static NodeReport withVersion(NodeReport r, String version) {
-        return new NodeReport(r.flavour(), version, r.runId(), r.stateOk(), r.currentEpoch(), r.keys(), r.loading(), r.replication(),
-                r.memory(), r.settings(), r.rows(), r.way(), r.jobs(), r.persistence(), r.profile());
+        return new NodeReport(
+                r.flavour(),
+                version,
+                r.runId(),
+                r.stateOk(),
+                r.currentEpoch(),
+                r.keys(),
+                r.loading(),
+                r.replication(),
+                r.memory(),
+                r.settings(),
+                r.rows(),
+                r.way(),
+                r.jobs(),
+                r.persistence(),
+                r.profile());
     }
 
     public static NodeReport nodeReport(

@@ -24,13 +24,14 @@ import org.junit.jupiter.params.provider.EnumSource;
 class ServerFaultsStoryTest {
     private static final Topology BARE = Topology.of(3, 0, 0);
     private static final UnaryOperator<NodeReport> FAULTY = report -> Values.withVersion(report, "9.1.2");
-    private static final UnaryOperator<NodeReport> USED_MSETEX =
-            report -> report.with(report.profile().with(report.profile().clients().withMsetex(true)));
+    private static final UnaryOperator<NodeReport> USED_MSETEX = report ->
+            report.with(report.profile().with(report.profile().clients().withMsetex(true)));
 
     private static Situation with(Situation s, UnaryOperator<NodeReport> change, String... pods) {
         Situation changed = s;
         for (String pod : pods) {
-            changed = changed.with(changed.view().withReport(s.view().ofPod(pod).orElseThrow().id(), change));
+            changed = changed.with(
+                    changed.view().withReport(s.view().ofPod(pod).orElseThrow().id(), change));
         }
         return changed;
     }
@@ -94,7 +95,8 @@ class ServerFaultsStoryTest {
     void slots_do_not_return_over_keys_that_msetex_can_have_written() {
         Story story = Story.of(BARE, "cache-1").enters().off();
         assertRefused(Reason.KeysLeftBehind, decide(story, with(faulty(story), report -> report.with(1), "cache-1")));
-        assertInstanceOf(Decision.Act.class, decide(story, with(story.situation(), report -> report.with(1), "cache-1")));
+        assertInstanceOf(
+                Decision.Act.class, decide(story, with(story.situation(), report -> report.with(1), "cache-1")));
     }
 
     @Test
@@ -102,7 +104,8 @@ class ServerFaultsStoryTest {
         Story story = Story.of(BARE, "cache-1").stopsBefore(Step.SetSettings.class);
         assertInstanceOf(
                 Step.MoveSlots.class,
-                assertInstanceOf(Decision.Act.class, decide(story, faulty(story))).step());
+                assertInstanceOf(Decision.Act.class, decide(story, faulty(story)))
+                        .step());
     }
 
     @Test
@@ -123,11 +126,14 @@ class ServerFaultsStoryTest {
 
     @Test
     void valkey_8_1_0_with_slot_statistics_is_not_promoted() {
-        Story story = Story.of(Topology.of(3, 1, 0), Flavour.VALKEY_8, Timing.PROMPT, "cache-1").stopsBefore(Step.Handover.class);
+        Story story = Story.of(Topology.of(3, 1, 0), Flavour.VALKEY_8, Timing.PROMPT, "cache-1")
+                .stopsBefore(Step.Handover.class);
         List<Boolean> promoted = List.of("8.1.0 yes", "8.1.0 no", "8.1.1 yes").stream()
                 .map(text -> text.split(" "))
                 .map(words -> with(
-                        story.situation(), report -> Values.withVersion(report, words[0]).with(Setting.SLOT_STATS, words[1]), "cache-4"))
+                        story.situation(),
+                        report -> Values.withVersion(report, words[0]).with(Setting.SLOT_STATS, words[1]),
+                        "cache-4"))
                 .map(s -> decide(story, s) instanceof Decision.Act)
                 .toList();
         assertEquals(List.of(false, true, true), promoted);

@@ -7,7 +7,8 @@ public enum Precaution {
     STREAMS_KEY_BY_KEY("Slots that hold a stream move key by key."),
     NO_MOVE_UNDER_MSETEX("No slot leaves this server while the statistics of a server show `MSETEX`. "
             + "Its keys in slots that it does not own are never deleted."),
-    COMPARE_LISTPACKS("No slot moves between this server and a version without the fault, unless the target validates listpacks."),
+    COMPARE_LISTPACKS(
+            "No slot moves between this server and a version without the fault, unless the target validates listpacks."),
     NO_FOREIGN_LISTPACKS("This server takes no slots from a version that writes listpacks differently."),
     NO_PROMOTION_WITH_SLOT_STATS("This server is not promoted while `cluster-slot-stats-enabled` is `yes`."),
     NO_FAILOVER_WHILE_LOADING("A failover waits until this replica has loaded its copy."),

@@ -78,7 +78,8 @@ public record Observation(
     public Set<NodeId> countedByKey(Set<NodeId> servers) {
         return servers.stream()
                 .flatMap(id -> situation.view().member(id).stream())
-                .filter(m -> Room.mayMoveKeyByKey(situation.view(), m, situation.rights().keyLoss()))
+                .filter(m -> Room.mayMoveKeyByKey(
+                        situation.view(), m, situation.rights().keyLoss()))
                 .map(Member::id)
                 .collect(Collectors.toSet());
     }

@@ -97,8 +97,7 @@ public final class SlotCountCache {
         Map<NodeId, Inventory> counted = new HashMap<>(seen.situation().slots().counted());
         Set<NodeId> byKey = seen.countedByKey(step.slots().keySet());
         for (Map.Entry<NodeId, SlotRanges> wanted : step.slots().entrySet()) {
-            Key key = new Key(
-                    wanted.getKey(), wanted.getValue(), byKey.contains(wanted.getKey()));
+            Key key = new Key(wanted.getKey(), wanted.getValue(), byKey.contains(wanted.getKey()));
             // The planner asks for the same node a second time if its keys have changed too much, so the cached count
             // is dropped.
             if (counted.containsKey(key.node())) {

@@ -22,9 +22,11 @@ final class FailoverFaults {
         return view.replicasOf(primary.id()).stream()
                 .filter(other -> !other.id().equals(candidate.id()) && other.loadsCopy())
                 // Redis does not tell its version while it loads, so that of its primary stands in.
-                .filter(other -> other.report().or(primary::report).orElseThrow().needs(Precaution.NO_FAILOVER_WHILE_LOADING))
+                .filter(other ->
+                        other.report().or(primary::report).orElseThrow().needs(Precaution.NO_FAILOVER_WHILE_LOADING))
                 .findFirst()
-                .map(other -> other.name() + " is loading its data, and a failover could crash it or leave it with old data. "
-                        + "The failover follows when it has finished");
+                .map(other ->
+                        other.name() + " is loading its data, and a failover could crash it or leave it with old data. "
+                                + "The failover follows when it has finished");
     }
 }

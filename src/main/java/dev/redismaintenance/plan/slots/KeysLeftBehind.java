@@ -26,7 +26,8 @@ public final class KeysLeftBehind {
         }
         return Optional.of(Decisions.refuse(
                 Reason.KeysLeftBehind,
-                node.name() + " has " + Plural.of(keys, "key") + " in slots that it has given away, and no other node may have "
+                node.name() + " has " + Plural.of(keys, "key")
+                        + " in slots that it has given away, and no other node may have "
                         + "those writes. List the keys there with SCAN, write them again through the cluster, and then run FLUSHALL "
                         + "on " + node.name()));
     }
@@ -36,7 +37,9 @@ public final class KeysLeftBehind {
      * client can have written those keys, so they are old copies.
      */
     static Optional<Decision> againstReturn(ClusterView view, Member node) {
-        boolean mayBeWrites = node.report().filter(r -> r.needs(Precaution.NO_MOVE_UNDER_MSETEX)).isPresent();
+        boolean mayBeWrites = node.report()
+                .filter(r -> r.needs(Precaution.NO_MOVE_UNDER_MSETEX))
+                .isPresent();
         return mayBeWrites ? againstRelease(view, node) : Optional.empty();
     }
 
@@ -45,6 +48,9 @@ public final class KeysLeftBehind {
         if (!node.emptyPrimary() || view.movesSlots(node.id())) {
             return 0;
         }
-        return node.report().filter(r -> r.own().role() == Role.PRIMARY && r.own().slots().isEmpty()).map(NodeReport::keys).orElse(0L);
+        return node.report()
+                .filter(r -> r.own().role() == Role.PRIMARY && r.own().slots().isEmpty())
+                .map(NodeReport::keys)
+                .orElse(0L);
     }
 }

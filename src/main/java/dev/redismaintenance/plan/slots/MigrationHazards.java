@@ -34,13 +34,16 @@ final class MigrationHazards {
      */
     static Optional<Decision> msetex(ClusterView view, List<Member> sources) {
         Optional<Member> faulty = sources.stream()
-                .filter(source -> source.report().filter(r -> r.needs(Precaution.NO_MOVE_UNDER_MSETEX)).isPresent())
+                .filter(source -> source.report()
+                        .filter(r -> r.needs(Precaution.NO_MOVE_UNDER_MSETEX))
+                        .isPresent())
                 .findFirst();
         if (faulty.isEmpty()) {
             return Optional.empty();
         }
         return view.all().stream()
-                .filter(node -> node.profile().filter(p -> p.clients().usedMsetex()).isPresent())
+                .filter(node ->
+                        node.profile().filter(p -> p.clients().usedMsetex()).isPresent())
                 .findFirst()
                 .map(witness -> Decisions.refuse(
                         Reason.MigrationUnsafe,
@@ -54,7 +57,8 @@ final class MigrationHazards {
     static Optional<String> tooBigKeys(Situation s, List<Transfer> transfers) {
         Map<NodeId, SlotRanges> keyByKey = new TreeMap<>();
         transfers.stream()
-                .filter(transfer -> !Room.way(s.view(), transfer, s.rights().keyLoss()).atomic())
+                .filter(transfer ->
+                        !Room.way(s.view(), transfer, s.rights().keyLoss()).atomic())
                 .forEach(transfer -> keyByKey.merge(transfer.from(), transfer.slots(), SlotRanges::plus));
         return keyByKey.keySet().stream()
                 .flatMap(source -> tooBigKeys(s, source, keyByKey.get(source)).stream())
@@ -69,7 +73,8 @@ final class MigrationHazards {
                 return Optional.empty();
             }
             return Optional.of(Plural.of(keys.size(), "key")
-                    + " cannot move, because the servers would be blocked until they are reported as failed (" + Setting.NODE_TIMEOUT
+                    + " cannot move, because the servers would be blocked until they are reported as failed ("
+                    + Setting.NODE_TIMEOUT
                     + " " + timeout.toMillis() + " ms): "
                     + keys.stream().limit(NAMED_KEYS).map(BigKeyText::of).collect(Collectors.joining("; "))
                     + ". Split or delete them");

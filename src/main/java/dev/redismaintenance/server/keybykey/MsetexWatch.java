@@ -32,7 +32,8 @@ final class MsetexWatch {
         for (Line end : ends) {
             if (Answers.info(end, "commandstats").hasRun("msetex")) {
                 return Optional.of(new ServerException(
-                        Kind.Refused, end.server() + " has received MSETEX, and such writes to slots that have moved would be lost"));
+                        Kind.Refused,
+                        end.server() + " has received MSETEX, and such writes to slots that have moved would be lost"));
             }
         }
         return Optional.empty();

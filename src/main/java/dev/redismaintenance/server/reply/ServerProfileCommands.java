@@ -54,7 +54,8 @@ public final class ServerProfileCommands {
         List<Reply> own = replies.subList(ReportQuestions.COMMANDS.size(), replies.size());
         this.infoText = textOrNothing(replies.get(ReportQuestions.INFO));
         Matcher valkey = VALKEY_VERSION.matcher(infoText);
-        this.mishandlesMsetex = valkey.find() && ServerFaults.demand(Precaution.NO_MOVE_UNDER_MSETEX, "valkey", valkey.group(1));
+        this.mishandlesMsetex =
+                valkey.find() && ServerFaults.demand(Precaution.NO_MOVE_UNDER_MSETEX, "valkey", valkey.group(1));
         this.hasPrimaryAuth = own.get(0) instanceof Reply.Items pair
                 && pair.items().size() == 2
                 && !pair.items().get(1).isEmpty();

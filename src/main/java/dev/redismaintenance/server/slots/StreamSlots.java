@@ -22,7 +22,8 @@ public final class StreamSlots {
         Set<Integer> slots = new TreeSet<>();
         String cursor = "0";
         do {
-            List<?> answer = Answers.list(server, "SCAN", server.ask("SCAN", cursor, "COUNT", PORTION, "TYPE", "stream"));
+            List<?> answer =
+                    Answers.list(server, "SCAN", server.ask("SCAN", cursor, "COUNT", PORTION, "TYPE", "stream"));
             cursor = Answers.text(server, "SCAN", answer.get(0));
             Answers.keys(server, "SCAN", answer.get(1)).forEach(key -> slots.add(JedisClusterCRC16.getSlot(key)));
         } while (!cursor.equals("0") && !listener.stopped());

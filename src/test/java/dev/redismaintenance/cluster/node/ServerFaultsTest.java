@@ -24,7 +24,8 @@ class ServerFaultsTest {
     @ParameterizedTest
     @CsvSource({
         "9.0.0, false", "9.0.8, false", "9.0.9, true", "9.0.11, true", "9.1.0, false", "9.1.4, false", "9.1.5, true",
-        "9.2.0, false", "9.2.1, false", "9.2.2, true", "9.3.0, true", "10.0.0, true", "9.1.2-vendor, false", "unstable, true"
+        "9.2.0, false", "9.2.1, false", "9.2.2, true", "9.3.0, true", "10.0.0, true", "9.1.2-vendor, false",
+                "unstable, true"
     })
     void valkey_migrates_atomically_only_if_both_ends_have_all_fixes(String version, boolean atomic) {
         NodeReport one = server(Flavour.VALKEY_9, version);
@@ -45,7 +46,8 @@ class ServerFaultsTest {
         NodeReport redis = server(Flavour.REDIS_8, version);
         assertEquals(
                 way,
-                redis.with(Setting.MIN_REPLICAS_TO_WRITE, ofSource).wayTo(redis.with(Setting.MIN_REPLICAS_TO_WRITE, ofTarget)));
+                redis.with(Setting.MIN_REPLICAS_TO_WRITE, ofSource)
+                        .wayTo(redis.with(Setting.MIN_REPLICAS_TO_WRITE, ofTarget)));
     }
 
     @ParameterizedTest

@@ -25,7 +25,8 @@ class PrecautionsIT {
     private final JedisSlotWork work = new JedisSlotWork();
 
     private String refusal(Order order) {
-        return assertThrows(ServerException.class, () -> work.move(order, new Steps())).getMessage();
+        return assertThrows(ServerException.class, () -> work.move(order, new Steps()))
+                .getMessage();
     }
 
     @Test
@@ -51,7 +52,8 @@ class PrecautionsIT {
             cluster.tell(cluster.source, "CONFIG", "SET", "cluster-node-timeout", "2000");
             cluster.tell(cluster.target, "CONFIG", "SET", "min-replicas-to-write", "1");
 
-            String why = refusal(cluster.order(cluster.source, SLOTS, ConnectionSettings.PLAIN, Optional.of(inventory)));
+            String why =
+                    refusal(cluster.order(cluster.source, SLOTS, ConnectionSettings.PLAIN, Optional.of(inventory)));
             assertTrue(why.contains("slot 3"), why);
             KeyByKey.assertNothingOpen(cluster);
         }

@@ -49,11 +49,13 @@ final class ServerFaultSteps {
         cluster.create();
         String tag = tag();
         try (RedirectedCommands client = client(0);
-                RepeatedWrites writes = new RepeatedWrites(i -> client.send("MSETEX", 1, tag + i, "value", "EX", 3600))) {
+                RepeatedWrites writes =
+                        new RepeatedWrites(i -> client.send("MSETEX", 1, tag + i, "value", "EX", 3600))) {
             writes.awaitMore(10);
             Maintenance maintenance = begin();
             if (mishandlesMsetex()) {
-                RestraintRun.awaitMessage("the refusal", RestraintRun.AT_ONCE, run::readyMessages, "MSETEX", "CONFIG RESETSTAT");
+                RestraintRun.awaitMessage(
+                        "the refusal", RestraintRun.AT_ONCE, run::readyMessages, "MSETEX", "CONFIG RESETSTAT");
                 cluster.requireNoMigration();
                 writes.stop();
                 cluster.running().forEach(pod -> cluster.ask(pod, Jedis::configResetStat));
@@ -82,7 +84,8 @@ final class ServerFaultSteps {
             List<String> after = WholeValue.pending(client, stream);
             require(
                     before.size() == 1200 && after.equals(before),
-                    "the group had " + before.size() + " pending entries, and now has " + after.size() + " or other ones");
+                    "the group had " + before.size() + " pending entries, and now has " + after.size()
+                            + " or other ones");
             Cli.say("# all %d pending entries are left", after.size());
             client.send("DEL", stream);
         }
@@ -94,11 +97,13 @@ final class ServerFaultSteps {
     }
 
     private String tag() {
-        return cluster.ask(primary(), server -> RedirectedCommands.tagsOn(server, 1)).getFirst();
+        return cluster.ask(primary(), server -> RedirectedCommands.tagsOn(server, 1))
+                .getFirst();
     }
 
     private RedirectedCommands client(int database) {
-        return new RedirectedCommands(new HostAndPort(cluster.pod(primary()).getStatus().getPodIP(), PORT), database);
+        return new RedirectedCommands(
+                new HostAndPort(cluster.pod(primary()).getStatus().getPodIP(), PORT), database);
     }
 
     private boolean mishandlesMsetex() {

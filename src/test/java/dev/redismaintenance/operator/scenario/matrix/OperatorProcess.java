@@ -35,8 +35,8 @@ final class OperatorProcess implements AutoCloseable {
         if (stop.isPresent()) {
             return;
         }
-        RunningOperator operator =
-                RunningOperator.trustingValkey(ground.client, trial.cluster.namespace(), k -> k, servers, Pace.DEFAULT, LEASE);
+        RunningOperator operator = RunningOperator.trustingValkey(
+                ground.client, trial.cluster.namespace(), k -> k, servers, Pace.DEFAULT, LEASE);
         AtomicReference<String> last = new AtomicReference<>("");
         operator.tell((resource, decision) -> {
             String text = decision.getClass().getSimpleName() + " " + decision.reason() + ": " + decision.message();

@@ -120,7 +120,8 @@ class ServerFaultsIT {
             IntStream.range(0, 7).forEach(i -> msetex(client, tag + i));
             scene.awaitLooks();
             scene.maintenances.awaitStalled("patch", Reason.KeysLeftBehind);
-            scene.awaitThat("the number of keys is named", () -> stalledMessage().contains("has 7 keys"));
+            scene.awaitThat(
+                    "the number of keys is named", () -> stalledMessage().contains("has 7 keys"));
             scene.awaitThat("the pod is not drainable", () -> !"true".equals(label(MarkText.DRAINABLE)));
 
             scene.maintenances.delete("patch");
@@ -141,23 +142,36 @@ class ServerFaultsIT {
     @ParameterizedTest
     @Variants({VALKEY, "redis:8.8", "redis:7.0"})
     void a_failover_waits_for_a_second_replica_that_loads_its_copy(String image) {
-        scene = new Scene(image, spec -> spec.replicasPerPrimary(2)
-                .args("--enable-debug-command", "yes", "--rdbcompression", "no", "--loading-process-events-interval-bytes", "1024"));
+        scene = new Scene(
+                image,
+                spec -> spec.replicasPerPrimary(2)
+                        .args(
+                                "--enable-debug-command",
+                                "yes",
+                                "--rdbcompression",
+                                "no",
+                                "--loading-process-events-interval-bytes",
+                                "1024"));
         String key = tag() + "key";
         try (Jedis primary = scene.cluster.jedis(POD);
                 Jedis loading = scene.cluster.jedis("cache-7");
                 RedirectedCommands client = client(0)) {
-            assertEquals(scene.cluster.nodeId(POD), scene.placement().of(loading.clusterMyId()).primaryId());
+            assertEquals(
+                    scene.cluster.nodeId(POD),
+                    scene.placement().of(loading.clusterMyId()).primaryId());
             loading.configSet("key-load-delay", "40000");
             primary.sendCommand(() -> "DEBUG".getBytes(UTF_8), "CHANGE-REPL-ID");
             loading.sendCommand(Protocol.Command.CLIENT, "KILL", "TYPE", "master");
-            scene.awaitThat("the copy is being loaded", () -> loading.info("persistence").contains("\nloading:1"));
+            scene.awaitThat(
+                    "the copy is being loaded",
+                    () -> loading.info("persistence").contains("\nloading:1"));
             client.send("SET", key, "written during the copy");
 
             scene.maintenances.on("patch", POD);
             scene.maintenances.awaitReady("patch", Reason.InMaintenance);
             assertTrue(scene.steps().contains("Handover"), scene.steps()::toString);
-            scene.awaitThat("the replica is in sync", () -> loading.info("replication").contains("master_link_status:up"));
+            scene.awaitThat(
+                    "the replica is in sync", () -> loading.info("replication").contains("master_link_status:up"));
             loading.readonly();
             scene.awaitThat("the replica has the write", () -> "written during the copy".equals(loading.get(key)));
         }
@@ -186,11 +200,22 @@ class ServerFaultsIT {
     }
 
     private String label(String name) {
-        return scene.ground.client.pods().inNamespace(scene.ground.namespace).withName(POD).require().getMetadata().getLabels().get(name);
+        return scene.ground
+                .client
+                .pods()
+                .inNamespace(scene.ground.namespace)
+                .withName(POD)
+                .require()
+                .getMetadata()
+                .getLabels()
+                .get(name);
     }
 
     private String stalledMessage() {
-        return scene.maintenances.condition("patch", ConditionType.Stalled).orElseThrow().getMessage();
+        return scene.maintenances
+                .condition("patch", ConditionType.Stalled)
+                .orElseThrow()
+                .getMessage();
     }
 
     private void begin() {

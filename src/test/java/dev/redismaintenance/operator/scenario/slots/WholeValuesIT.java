@@ -61,7 +61,8 @@ class WholeValuesIT {
     void a_migration_there_and_back_keeps_every_value_while_a_client_writes(String image) {
         int databases = image.equals("valkey:9.1") ? 3 : 1;
         fieldsExpire = Set.of("valkey:9.1", "redis:8.8", "redis:8.0").contains(image);
-        scene = new Scene(image, spec -> databases == 1 ? small(spec) : small(spec).args("--cluster-databases", "3"));
+        scene = new Scene(
+                image, spec -> databases == 1 ? small(spec) : small(spec).args("--cluster-databases", "3"));
         movesThereAndBack(databases);
     }
 
@@ -78,13 +79,15 @@ class WholeValuesIT {
     }
 
     private void movesThereAndBack(int databases) {
-        IntStream.range(0, databases).forEach(database -> clients.add(new RedirectedCommands(scene.cluster.address("cache-1"), database)));
+        IntStream.range(0, databases)
+                .forEach(database -> clients.add(new RedirectedCommands(scene.cluster.address("cache-1"), database)));
         List<Twins> written = create("written", LARGE);
         List<Twins> all = new ArrayList<>(written);
         all.addAll(create("small", 8));
         all.addAll(create("large", LARGE));
 
-        try (RepeatedWrites writes = new RepeatedWrites(round -> written.forEach(twins -> write(twins, LARGE + round)))) {
+        try (RepeatedWrites writes =
+                new RepeatedWrites(round -> written.forEach(twins -> write(twins, LARGE + round)))) {
             writes.awaitMore(5);
             scene.maintenances.on("patch", "cache-1");
             scene.maintenances.awaitReady("patch", Reason.InMaintenance);
@@ -112,7 +115,8 @@ class WholeValuesIT {
         for (int database = 0; database < clients.size(); database++) {
             for (Kind kind : Kind.values()) {
                 String suffix = name + ":" + kind;
-                Twins twins = new Twins(clients.get(database), kind, moving.get(kind.ordinal()) + suffix, staying + suffix);
+                Twins twins =
+                        new Twins(clients.get(database), kind, moving.get(kind.ordinal()) + suffix, staying + suffix);
                 fill(twins, twins.moves(), database, elements);
                 fill(twins, twins.stays(), database, elements);
                 created.add(twins);
