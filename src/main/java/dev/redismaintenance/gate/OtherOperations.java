@@ -17,6 +17,7 @@ import java.util.Set;
  * @param away the replicas of this maintenance's node that are unavailable because of other maintenances or drains
  * @param emptyPods the pods that belong to the cluster's controllers, but whose servers are empty and are not cluster
  *     members
+ * @param removed the nodes without slots whose pods a scale-down has removed. Nothing waits for them
  */
 public record OtherOperations(
         List<Peer> peers,
@@ -25,7 +26,8 @@ public record OtherOperations(
         List<Rollout> rollouts,
         List<Takeover> takeovers,
         List<UnavailableReplica> away,
-        Set<String> emptyPods) {
+        Set<String> emptyPods,
+        Set<NodeId> removed) {
     public static final OtherOperations NONE =
             new OtherOperations(List.of(), Set.of(), SlotRanges.NONE, List.of(), List.of());
 
@@ -36,11 +38,12 @@ public record OtherOperations(
         takeovers = List.copyOf(takeovers);
         away = List.copyOf(away);
         emptyPods = Set.copyOf(emptyPods);
+        removed = Set.copyOf(removed);
     }
 
     public OtherOperations(
             List<Peer> peers, Set<NodeId> lent, SlotRanges guests, List<Rollout> rollouts, List<Takeover> takeovers) {
-        this(peers, lent, guests, rollouts, takeovers, List.of(), Set.of());
+        this(peers, lent, guests, rollouts, takeovers, List.of(), Set.of(), Set.of());
     }
 
     /**
@@ -48,19 +51,23 @@ public record OtherOperations(
      * replicas and the slots that they have moved.
      */
     public OtherOperations with(List<Peer> others, Set<NodeId> spares, SlotRanges movedSlots) {
-        return new OtherOperations(others, spares, movedSlots, rollouts, takeovers, away, emptyPods);
+        return new OtherOperations(others, spares, movedSlots, rollouts, takeovers, away, emptyPods, removed);
     }
 
     public OtherOperations withAway(List<UnavailableReplica> replicas) {
-        return new OtherOperations(peers, lent, guests, rollouts, takeovers, replicas, emptyPods);
+        return new OtherOperations(peers, lent, guests, rollouts, takeovers, replicas, emptyPods, removed);
     }
 
     public OtherOperations withEmptyPods(Set<String> pods) {
-        return new OtherOperations(peers, lent, guests, rollouts, takeovers, away, pods);
+        return new OtherOperations(peers, lent, guests, rollouts, takeovers, away, pods, removed);
+    }
+
+    public OtherOperations withRemoved(Set<NodeId> nodes) {
+        return new OtherOperations(peers, lent, guests, rollouts, takeovers, away, emptyPods, nodes);
     }
 
     /** Returns a copy with these failovers. */
     public OtherOperations after(List<Takeover> failovers) {
-        return new OtherOperations(peers, lent, guests, rollouts, failovers, away, emptyPods);
+        return new OtherOperations(peers, lent, guests, rollouts, failovers, away, emptyPods, removed);
     }
 }

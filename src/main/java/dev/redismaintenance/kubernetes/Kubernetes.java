@@ -151,6 +151,11 @@ public interface Kubernetes extends Machines {
     /** How a StatefulSet updates its pods; empty where there is none of that name, or it does not tell. */
     Optional<UpdatePlan> updateOf(String namespace, String statefulSet) throws KubernetesException;
 
+    /** Returns the names of the namespace's StatefulSets. It asks only the informers, and is empty without them. */
+    default Set<String> statefulSets(String namespace) {
+        return Set.of();
+    }
+
     Optional<LeaseState> lease(String namespace, String name) throws KubernetesException;
 
     /**

@@ -13,7 +13,7 @@ import java.util.Set;
  *
  * @param kind the kind of request that would stop the pod; empty without the webhook
  * @param awaited the servers that are restarting or cannot replicate, and may soon be replicas in sync
- * @param overdue the absent servers for which the operator has waited long enough
+ * @param overdue the absent servers for which the operator has waited long enough, or that a scale-down has removed
  * @param failedShards the primaries that stay down without a successor, while a majority can still vote
  * @param moving the replicas of the pod's shard that share their primary's worker, and that the drain is about to move
  *     to another worker

@@ -41,6 +41,12 @@ public record Request(String name, String uid, String podName, String reason, St
                 relief, replicaUntil);
     }
 
+    /** Returns the same request with {@code skipShardsRestore}. */
+    public Request withoutRestore() {
+        return new Request(name, uid, podName, reason, now, since, overwriteSnapshot, demoteNode, evictHaReplica, true, scope, relief,
+                replicaUntil);
+    }
+
     /** The same; the node keeps its replica duty. */
     public Request staying() {
         return new Request(name, uid, podName, reason, now, since, overwriteSnapshot, demoteNode, evictHaReplica, skipShardsRestore, scope,

@@ -108,6 +108,11 @@ public record Situation(ClusterView view, TargetNode subject, OtherOperations ot
         return others.away().stream().anyMatch(one -> one.node().equals(replica));
     }
 
+    /** Returns whether a scale-down has removed the pod of this node. */
+    public boolean isRemoved(NodeId node) {
+        return others.removed().contains(node);
+    }
+
     public List<Rollout> rollouts() {
         return others.rollouts();
     }

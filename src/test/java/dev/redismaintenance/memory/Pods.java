@@ -242,7 +242,11 @@ public final class Pods {
 
     /** Makes the pod the only one of the StatefulSet {@code other}. */
     public void ownStatefulSet(String pod) {
-        sets.put(pod, "other");
+        inStatefulSet(pod, "other");
+    }
+
+    public void inStatefulSet(String pod, String statefulSet) {
+        sets.put(pod, statefulSet);
     }
 
     /** No controller would recreate it. */

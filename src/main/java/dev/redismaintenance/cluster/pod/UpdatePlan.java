@@ -29,7 +29,12 @@ public record UpdatePlan(String revision, boolean rolling, int partition, int fi
 
     /** Returns whether a scale-down removes the pod. */
     public boolean removes(PodFacts pod) {
-        return ordinal(pod.name()).filter(n -> n < first || n - first >= replicas).isPresent();
+        return removes(pod.name());
+    }
+
+    /** Returns the same for a pod that may be gone already. */
+    public boolean removes(String pod) {
+        return ordinal(pod).filter(n -> n < first || n - first >= replicas).isPresent();
     }
 
     public boolean outdated(PodFacts pod) {

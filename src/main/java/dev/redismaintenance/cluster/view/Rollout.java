@@ -78,7 +78,7 @@ public record Rollout(String owner, Map<String, List<String>> revisions, List<St
         // below the partition, and with one revision only unless another is to come, it is an accident; with OnDelete whoever updates
         // the pods deletes them
         List<String> away = pods.stream().filter(p -> away(p) && !serviced.contains(p.name())).filter(p -> plan.filter(u -> !u.concerns(p)
-                        && (u.rolling() || !p.terminating())).isEmpty())
+                        && (u.rolling() || !p.terminating() || u.removes(p))).isEmpty())
                 .map(PodFacts::name).toList();
         boolean held = pods.stream().anyMatch(p -> serviced.contains(p.name()) && (away(p) || p.inService().declared() && p.inService() != InServiceGate.IN_SERVICE));
         List<PodFacts> outdated = pods.stream().filter(p -> plan.filter(u -> u.outdated(p)).isPresent()).toList();

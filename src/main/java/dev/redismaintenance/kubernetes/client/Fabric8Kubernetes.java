@@ -444,6 +444,11 @@ public final class Fabric8Kubernetes extends Fabric8Machines implements Kubernet
     }
 
     @Override
+    public Set<String> statefulSets(String namespace) {
+        return informers.map(all -> all.statefulSets(namespace)).orElse(Set.of());
+    }
+
+    @Override
     public List<PasswordSource> passwordsOf(String namespace, String statefulSet) throws KubernetesException {
         return factsOf(namespace, statefulSet).map(StatefulSetFacts::passwords).orElse(List.of());
     }

@@ -341,6 +341,10 @@ public final class Informers {
         return sets.get(namespace, name);
     }
 
+    public Set<String> statefulSets(String namespace) {
+        return Set.copyOf(sets.in(namespace).keySet());
+    }
+
     /** Returns one Kubernetes Node, as it was last seen. */
     public Optional<Node> node(String name) {
         return nodes.get("", name);

@@ -161,7 +161,7 @@ public record StepRunner(Kubernetes kubernetes, Servers servers, OperatorMemory 
     private void adopt(Step.Adopt step, Observation seen) throws ServerException {
         SlotRanges owned = SlotRanges.NONE;
         for (Member primary : seen.situation().view().all()) {
-            if (primary.role() == Role.PRIMARY) {
+            if (primary.role() == Role.PRIMARY && !seen.situation().isRemoved(primary.id())) {
                 owned = owned.plus(servers.report(endpoint(seen, primary.id())).own().slots());
             }
         }

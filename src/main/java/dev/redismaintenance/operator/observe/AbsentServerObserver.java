@@ -85,11 +85,9 @@ record AbsentServerObserver(Kubernetes kubernetes, MaintenanceRequest self, Memb
         }
         Duration patience = forced || self.root().origin().deadline() ? REPLICA_TIME_WITH_DEADLINE : REPLICA_TIME;
         Set<NodeId> replicas = ids(view, m -> absent.containsKey(m.id()) && !m.voter() && !s.isAway(m.id()));
-        Set<NodeId> overdue = ids(
-                view,
-                m -> replicas.contains(m.id())
-                        && (absent.get(m.id()).compareTo(patience) >= 0 || (!successors.isEmpty() && isLost(m)))
-                        && !excused.contains(m.id()));
+        Predicate<Member> outOfTime = m -> !excused.contains(m.id())
+                && (absent.get(m.id()).compareTo(patience) >= 0 || (!successors.isEmpty() && isLost(m)));
+        Set<NodeId> overdue = ids(view, m -> replicas.contains(m.id()) && (s.isRemoved(m.id()) || outOfTime.test(m)));
         Set<NodeId> failed = self.requestedBy().isPresent()
                 ? failedShards(view, absent, self.deletion().isPresent())
                 : Set.of();
@@ -255,6 +253,7 @@ record AbsentServerObserver(Kubernetes kubernetes, MaintenanceRequest self, Memb
                 .flatMap(primary -> ShardCopies.of(s.view(), primary).stream())
                 .anyMatch(m -> isLost(m)
                         && !s.isAway(m.id())
+                        && !s.isRemoved(m.id())
                         && s.peers().stream()
                                 .noneMatch(p -> p.begun() && p.node().equals(Optional.of(m.id()))));
         List<Member> empty = members.emptySiblings().stream()

@@ -252,7 +252,20 @@ final class PodMaintenanceObserver {
                         cluster.takeovers())
                 .withEmptyPods(members.emptySiblings().stream()
                         .map(probe -> probe.pod().name())
-                        .collect(Collectors.toSet()));
+                        .collect(Collectors.toSet()))
+                .withRemoved(removedNodes(view));
+    }
+
+    /** The confirmation of a release waits for no node, and it has read too few pods to tell which ones are gone. */
+    private Set<NodeId> removedNodes(ClusterView view) throws KubernetesException {
+        if (sources.purpose() == Purpose.RELEASE) {
+            return Set.of();
+        }
+        List<Placement> snapshots = records.live()
+                .flatMap(snapshot -> snapshot.placement().stream())
+                .filter(placement -> placement.positions().keySet().stream().anyMatch(view.members()::containsKey))
+                .toList();
+        return new RemovedNodeFinder(kubernetes, self.namespace(), view, pods.values()).find(snapshots);
     }
 
     /**

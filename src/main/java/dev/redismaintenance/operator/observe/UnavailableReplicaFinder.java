@@ -38,7 +38,7 @@ record UnavailableReplicaFinder(
         Optional<Member> primary = s.target().filter(node -> node.voter() && self.wants());
         List<UnavailableReplica> away = new ArrayList<>();
         for (Member replica : primary.map(p -> ShardCopies.of(s.view(), p)).orElse(List.of())) {
-            if (isStillDown(replica) || isOfAnotherShard(s, replica)) {
+            if (s.isRemoved(replica.id()) || isStillDown(replica) || isOfAnotherShard(s, replica)) {
                 continue;
             }
             if (stopsWithPrimary(s, replica)) {
@@ -64,6 +64,7 @@ record UnavailableReplicaFinder(
     private Stream<UnavailableReplica> rejoining(Situation s, Member primary) {
         return snapshots.stream()
                 .filter(p -> !p.wasDown()
+                        && !s.isRemoved(p.node())
                         && p.positions().containsKey(primary.id())
                         && p.shardSlots(p.node()).equals(primary.slots()))
                 .filter(p -> s.view()

@@ -17,6 +17,7 @@ import dev.redismaintenance.operator.loop.DrainPreview;
 import dev.redismaintenance.operator.memory.ServerAnswerCache;
 import dev.redismaintenance.operator.observe.ClusterOverview;
 import dev.redismaintenance.operator.observe.PlacementRepairObserver;
+import dev.redismaintenance.operator.observe.RemovedNodeFinder;
 import dev.redismaintenance.operator.report.EventReason;
 import dev.redismaintenance.operator.resource.MaintenanceIntent;
 import dev.redismaintenance.operator.resource.MaintenanceRequest;
@@ -81,7 +82,7 @@ public record ProtectedClusterCheck(
         }
         ServerAnswerCache answers = new ServerAnswerCache();
         ClusterOverview.Seen seen = preview.cluster(namespace, scheduled.seeds(), answers);
-        ClusterView view = ResilienceCheck.withOwnRoles(seen.view());
+        ClusterView view = ResilienceCheck.withOwnRoles(RemovedNodeFinder.withoutRemoved(kubernetes, namespace, seen.view()));
         roles.compareWith(seen);
         WorkloadGroup group = scheduled.as(view, groups(namespace));
         if (group.workloads().isEmpty()) {

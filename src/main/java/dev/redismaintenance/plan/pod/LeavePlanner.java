@@ -58,7 +58,7 @@ import java.util.stream.Stream;
  * <ol>
  * <li>Held by another resource on the same pod: nothing is restored before the last one leaves.</li>
  * <li>The snapshot must be there, be of this node, and be restorable; if not: refused, and the node stays closed.
- *     {@code skipShardsRestore} goes on to step 11.</li>
+ *     {@code skipShardsRestore} goes on to step 11, and so does a pod that a scale-down has removed.</li>
  * <li>A node that lost its disk: the empty server takes its place, where that is provable ({@link Succession}).
  *     Bring the node back into the cluster, or make it tell its right address, where it came back changed.
  *     Where it announces a name, that has to lead to its pod, for clients would be sent there; not for longer than DNS may take.</li>
@@ -101,7 +101,8 @@ public final class LeavePlanner {
 
     /** @param outOfPatience of who skips the restore: nothing is asked of servers any more, only the traces in Kubernetes are removed */
     public static Decision decide(Situation situation, Request request, boolean outOfPatience) {
-        LeavePlanner planner = new LeavePlanner(situation, request, outOfPatience);
+        boolean scaledAway = situation.pod().isEmpty() && situation.node().filter(situation::isRemoved).isPresent();
+        LeavePlanner planner = new LeavePlanner(situation, scaledAway ? request.withoutRestore() : request, outOfPatience);
         return planner.release().orElseGet(() -> UpdateAdvice.addTo(planner.putBack(), situation));
     }
 
@@ -422,7 +423,7 @@ public final class LeavePlanner {
     /** After all others, which it must not hold up. One that is no member any more is awaited by nobody: that is told as a difference. */
     private Optional<Decision> awaitSpare() {
         return s.loans().stream().flatMap(l -> s.view().member(l.spare()).stream()).filter(m -> !m.reachable() && !hasLostDisk(m))
-                .findFirst().map(m -> Decisions.wait(Reason.WaitingForPod, "the spare node "
+                .filter(m -> !s.isRemoved(m.id())).findFirst().map(m -> Decisions.wait(Reason.WaitingForPod, "the spare node "
                         + Optional.ofNullable(placement().positions().get(m.id())).map(Position::podName)
                         .filter(n -> !n.isEmpty()).orElse(m.name())
                         + " does not answer, so its former role could not be restored; everything else is restored. "

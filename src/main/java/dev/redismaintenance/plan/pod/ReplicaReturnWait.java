@@ -48,7 +48,7 @@ final class ReplicaReturnWait {
     static Optional<Decision> unjoined(Situation s, Member primary) {
         List<Member> empty = s.automatic().map(AutomaticRequest::unjoined).orElse(List.of());
         Optional<Member> lost = ShardCopies.of(s.view(), primary).stream()
-                .filter(m -> !m.reachable() && m.pod().isEmpty())
+                .filter(m -> !m.reachable() && m.pod().isEmpty() && !s.isRemoved(m.id()))
                 .findFirst();
         return lost.flatMap(old -> empty.stream()
                 .min(Comparator.comparing((Member m) -> m.onMachineOf(primary)).thenComparing(Member::name))

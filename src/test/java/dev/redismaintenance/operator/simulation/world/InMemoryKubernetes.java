@@ -68,6 +68,7 @@ public final class InMemoryKubernetes implements Kubernetes {
     private final Map<Event, String> controllerEvents = new LinkedHashMap<>();
     private Optional<Integer> configMapLimit = Optional.empty();
     private Optional<LeaseState> lease = Optional.empty();
+    private Set<String> watchedSets = Set.of();
     private Optional<ManagingOperator> manager = Optional.empty();
     private boolean ending;
     private int writes;
@@ -626,6 +627,16 @@ public final class InMemoryKubernetes implements Kubernetes {
         if (!ending && !events.contains(event)) {
             events.add(event);
         }
+    }
+
+    /** Sets the StatefulSets that the informers know. */
+    public synchronized void watchStatefulSets(Set<String> names) {
+        watchedSets = Set.copyOf(names);
+    }
+
+    @Override
+    public synchronized Set<String> statefulSets(String namespace) {
+        return watchedSets;
     }
 
     public synchronized void managedBy(ManagingOperator operator) {
