@@ -95,6 +95,7 @@ public final class MigratedReplicas {
                 .filter(m -> !m.id().equals(was.id()) && belonged(m.id(), currentShard))
                 // A replica that has been down since before the maintenance may never return, so nothing waits for it.
                 .filter(m -> m.reachable() || !placement.wasDown(m.id()))
+                .filter(m -> !s.isRemoved(m.id()))
                 .toList();
         // If it is only a guess that the node came from our shard, its present shard could be its real one. Do not take
         // that shard's only replica.

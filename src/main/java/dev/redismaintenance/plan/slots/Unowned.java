@@ -37,8 +37,8 @@ final class Unowned {
         if (lost.isEmpty()) {
             return Optional.empty();
         }
-        String silent = s.view().all().stream().filter(m -> m.role() == Role.PRIMARY && (!m.reachable() || m.failing())).map(Member::name)
-                .collect(Collectors.joining(", "));
+        String silent = s.view().all().stream().filter(m -> m.role() == Role.PRIMARY && (!m.reachable() || m.failing()))
+                .filter(m -> !s.isRemoved(m.id())).map(Member::name).collect(Collectors.joining(", "));
         if (!silent.isEmpty()) {
             return Optional.of(Decisions.wait(reason, "slots " + lost + " have no owner. It may be " + silent + ", which does not answer"));
         }
