@@ -293,6 +293,11 @@ public enum Reason {
                     + "use.",
             "Wait a minute: an empty server takes the place of the old one automatically. If it is stalled, do what the message says. If "
                     + "nodes.conf was lost but the data was not, delete all files in the volume of this server and restart it."),
+    KeysNotSaved(HoldPurpose.SHARD,
+            "Slots have moved to a server with only an RDB file, and it has not saved since. It would restart without their keys.",
+            "Remove the cause that the message gives, and run BGSAVE on that server. Its next save point also ends the wait. To do "
+                    + "without the save, give a held pod the label redis-maintenance.dev/drainable=true, or end with skipShardsRestore: "
+                    + "true."),
     CannotRestore(HoldPurpose.NOTHING,
             "The recorded roles or slots cannot be restored. The message gives the cause for each.",
             "Fix the causes, name another snapshot in snapshotName, or end without restoring."),

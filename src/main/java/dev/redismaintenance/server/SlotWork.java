@@ -2,14 +2,12 @@ package dev.redismaintenance.server;
 
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.SlotRanges;
-import dev.redismaintenance.cluster.node.NodeReport;
 import dev.redismaintenance.cluster.slots.Inventory;
 import dev.redismaintenance.cluster.slots.KeyLoss;
 import dev.redismaintenance.cluster.slots.Transfer;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Predicate;
 
 /**
  * Work on slots that takes as long as there is data. Done by a worker thread, never by a turn of the loop; it may be cut
@@ -31,14 +29,8 @@ public interface SlotWork {
      */
     void move(Order order, Listener listener) throws ServerException;
 
-    /**
-     * Has a server save, if it would otherwise restart from a file from before a move. Returns when the save has ended,
-     * or at once after {@link Listener#stopped()}; the server then completes it alone.
-     *
-     * @param roomToFork judges the server as it is now
-     * @throws ServerException if a save is due, but is not possible, has failed or takes too long
-     */
-    void save(Endpoint server, Predicate<NodeReport> roomToFork, Listener listener) throws ServerException;
+    /** Has a server begin a background save, and returns at once. */
+    void startSave(Endpoint server) throws ServerException;
 
     /**
      * @param witnesses the other primaries, which are told the new owner

@@ -4,7 +4,7 @@ import java.util.List;
 
 /**
  * Lists the ACL permissions that the operator's Redis user can do without. Each missing permission turns a feature off.
- * For example, without {@code BGSAVE} the operator does not save a server's data after a slot migration.
+ * For example, without {@code BGSAVE} a maintenance waits for a server's next save point after a slot migration.
  */
 public enum OptionalPermission {
     ACL_DRYRUN(

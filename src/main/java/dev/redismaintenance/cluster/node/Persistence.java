@@ -10,10 +10,14 @@ import java.util.Optional;
  * @param ended whether the server exited on {@code CONFIG SET}, as it does when it cannot write its {@code nodes.conf}
  * @param lastSaveFailed whether the server's last background save has failed, even if the server still accepts writes
  */
-public record Persistence(Optional<String> trouble, boolean ended, boolean lastSaveFailed) {
+public record Persistence(Optional<String> trouble, boolean ended, boolean lastSaveFailed, Saves saves) {
     public static final Persistence SOUND = new Persistence(Optional.empty(), false, false);
     private static final String FAILED = "err";
     private static final String LAST_SAVE = "rdb_last_bgsave_status:";
+
+    public Persistence(Optional<String> trouble, boolean ended, boolean lastSaveFailed) {
+        this(trouble, ended, lastSaveFailed, Saves.NONE);
+    }
 
     /**
      * Decides whether a disk error stops writes, by the same rule as {@code writeCommandsDeniedByDiskError} in the
@@ -46,6 +50,10 @@ public record Persistence(Optional<String> trouble, boolean ended, boolean lastS
     }
 
     public Persistence thatEnded() {
-        return new Persistence(trouble, true, lastSaveFailed);
+        return new Persistence(trouble, true, lastSaveFailed, saves);
+    }
+
+    public Persistence with(Saves counted) {
+        return new Persistence(trouble, ended, lastSaveFailed, counted);
     }
 }

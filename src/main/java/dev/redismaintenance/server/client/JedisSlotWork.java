@@ -32,7 +32,6 @@ import dev.redismaintenance.server.wire.Exchange;
 import dev.redismaintenance.server.wire.Line;
 import java.time.Duration;
 import java.util.List;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** {@link SlotWork} over the network: takes the best way that is safe between the two servers. For any number of threads. */
@@ -154,11 +153,9 @@ public final class JedisSlotWork implements SlotWork {
     }
 
     @Override
-    public void save(Endpoint server, Predicate<NodeReport> roomToFork, Listener listener) throws ServerException {
-        if (BackgroundSave.isDue(server, servers.report(server), roomToFork)) {
-            try (Line line = exchange.open(server)) {
-                new BackgroundSave(line, listener).run();
-            }
+    public void startSave(Endpoint server) throws ServerException {
+        try (Line line = exchange.open(server)) {
+            BackgroundSave.start(line);
         }
     }
 

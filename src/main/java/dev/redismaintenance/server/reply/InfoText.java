@@ -6,7 +6,9 @@ import dev.redismaintenance.cluster.node.Memory;
 import dev.redismaintenance.cluster.node.Persistence;
 import dev.redismaintenance.cluster.node.ReplicaLink;
 import dev.redismaintenance.cluster.node.Replication;
+import dev.redismaintenance.cluster.node.Saves;
 import dev.redismaintenance.cluster.node.Setting;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -110,7 +112,12 @@ public final class InfoText {
     Persistence persistence(Map<String, String> settings) {
         boolean stopsWrites = !"no".equals(settings.get(Setting.STOP_WRITES)) && !"".equals(settings.get(Setting.SAVE));
         return Persistence.of(field("rdb_last_bgsave_status"), field("aof_last_write_status").filter(status -> yes("aof_enabled")),
-                stopsWrites);
+                stopsWrites).with(saves());
+    }
+
+    private Saves saves() {
+        Duration running = Duration.ofSeconds(Math.max(0, number("rdb_current_bgsave_time_sec").orElse(0L)));
+        return new Saves(number("rdb_saves").orElse(0L), Optional.of(running).filter(time -> yes("rdb_bgsave_in_progress")));
     }
 
     /**
