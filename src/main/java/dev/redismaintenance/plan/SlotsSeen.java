@@ -17,9 +17,10 @@ import java.util.Optional;
  * @param failure why the last work came to nothing, while it is not to be tried again yet
  * @param left    slots that somebody else has left half-way: nothing has become of them for a while
  * @param delivered what the worker has moved, since it last moved one of those slots again
+ * @param unsaved the servers that have not saved since slots moved; unlike the rest, this is stored
  */
 public record SlotsSeen(Optional<Working> working, Map<NodeId, Inventory> counted, Optional<Failure> failure, SlotRanges left,
-        List<Transfer> delivered) {
+        List<Transfer> delivered, PendingSaves unsaved) {
     public static final SlotsSeen NOTHING = new SlotsSeen(Optional.empty(), Map.of(), Optional.empty(), SlotRanges.NONE);
 
     /**
@@ -51,8 +52,17 @@ public record SlotsSeen(Optional<Working> working, Map<NodeId, Inventory> counte
         this(working, counted, failure, left, List.of());
     }
 
+    public SlotsSeen(Optional<Working> working, Map<NodeId, Inventory> counted, Optional<Failure> failure, SlotRanges left,
+            List<Transfer> delivered) {
+        this(working, counted, failure, left, delivered, PendingSaves.NONE);
+    }
+
+    public SlotsSeen with(PendingSaves saves) {
+        return new SlotsSeen(working, counted, failure, left, delivered, saves);
+    }
+
     public SlotsSeen with(SlotRanges leftHalfWay) {
-        return new SlotsSeen(working, counted, failure, leftHalfWay, delivered);
+        return new SlotsSeen(working, counted, failure, leftHalfWay, delivered, unsaved);
     }
 
     public boolean moving() {

@@ -29,6 +29,7 @@ public sealed interface Step {
                 + "Changes nothing."),
         RecordTransfers("Records in the snapshot where the slots of the node will move, before the first one does."),
         MoveSlots("Migrates slots from one primary to another: atomically if the servers can do that safely, otherwise key by key."),
+        SaveKeys("BGSAVE after a slot migration, on servers with save points and no append-only file. A dry run does not list it."),
         Adopt("CLUSTER SETSLOT NODE for slots without an owner, on the node that has their keys."),
         StopSlots("Stops a slot migration. No slot stays open."),
         Meet("CLUSTER MEET: adds a node to the cluster again after a reset, or tells a node its new address."),
@@ -129,6 +130,13 @@ public sealed interface Step {
     record MoveSlots(List<Transfer> transfers) implements Step {
         public MoveSlots {
             transfers = List.copyOf(transfers);
+        }
+    }
+
+    /** {@code BGSAVE}. The reply proves nothing; a later look does. */
+    record SaveKeys(List<NodeId> nodes) implements Step {
+        public SaveKeys {
+            nodes = List.copyOf(nodes);
         }
     }
 

@@ -42,7 +42,7 @@ final class Eyes {
                 node.loading > 0, replication(node), new Memory(node.role() == Role.PRIMARY ? node.slots()
                 .count() * InMemoryCluster.BYTES_PER_SLOT : node.data.size() * 1000L, node.usedMemory, node.memoryLimit,
                         settings.getOrDefault(Setting.MAXMEMORY_POLICY, "").startsWith("allkeys-") ? 1 : 0, 0), settings, rows(node),
-                node.flavour.way(), List.of(), node.persistence, profile(node));
+                node.flavour.way(), List.of(), node.persistence.with(node.file.saves()), profile(node));
     }
 
     private static ServerProfile profile(MemoryNode node) {

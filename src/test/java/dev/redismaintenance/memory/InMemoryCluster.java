@@ -306,6 +306,11 @@ public final class InMemoryCluster implements Servers {
 
     // ---- what a worker of the operator does with slots ----
 
+    synchronized void startSave(Endpoint server) throws ServerException {
+        MemoryNode node = permitted(reach("save", server), "bgsave");
+        node.file.startSave(node);
+    }
+
     /** Does this server migrate slots by itself? */
     synchronized boolean atomic(Endpoint server) throws ServerException {
         return reach("way", server).flavour.way().atomic();
@@ -433,6 +438,7 @@ public final class InMemoryCluster implements Servers {
         bus.turn();
         bus.gossip();
         ledger.write();
+        bus.nodes().forEach(node -> node.file.tick(node));
         replicas.flow();
         elections.advance();
         replicas.migrate();
@@ -907,6 +913,21 @@ public final class InMemoryCluster implements Servers {
 
     public synchronized void connections(String pod, long count) {
         bus.named(pod).connections = count;
+    }
+
+    /** Runs {@code BGSAVE} as a person or a save point does. */
+    public synchronized void personSaves(String pod) {
+        bus.named(pod).file.startSave(bus.named(pod));
+    }
+
+    /** Returns the slots that the server owned when its last successful save began. */
+    public synchronized SlotRanges savedSlots(String pod) {
+        return bus.named(pod).file.slots();
+    }
+
+    /** Sets whether the server's saves fail. It goes on accepting writes. */
+    public synchronized void savesFail(String pod, boolean fail) {
+        bus.named(pod).file.failing(fail);
     }
 
     /** The child process of its background save was killed. */

@@ -79,6 +79,7 @@ final class MemoryNode {
     /** Nothing can be written there any more; {@link #persistence} is what it says of it. */
     boolean diskFull;
     Persistence persistence = Persistence.SOUND;
+    final RdbFile file = new RdbFile();
     Optional<String> service = Optional.empty();
 
     private String told;

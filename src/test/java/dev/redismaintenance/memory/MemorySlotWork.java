@@ -2,7 +2,6 @@ package dev.redismaintenance.memory;
 
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.SlotRanges;
-import dev.redismaintenance.cluster.node.NodeReport;
 import dev.redismaintenance.cluster.slots.Inventory;
 import dev.redismaintenance.server.Endpoint;
 import dev.redismaintenance.server.ServerException;
@@ -10,7 +9,6 @@ import dev.redismaintenance.server.SlotWork;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.function.Predicate;
 
 /**
  * Work on the slots of a cluster in memory, as many steps as the real one takes: a server that knows no atomic migration has each
@@ -42,8 +40,8 @@ public final class MemorySlotWork implements SlotWork {
     }
 
     @Override
-    public void save(Endpoint server, Predicate<NodeReport> roomToFork, Listener listener) {
-        // servers in memory restart with all their keys
+    public void startSave(Endpoint server) throws ServerException {
+        change("save " + server, () -> cluster.startSave(server));
     }
 
     @Override

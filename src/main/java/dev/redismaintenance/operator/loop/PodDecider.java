@@ -22,6 +22,7 @@ import dev.redismaintenance.plan.pod.LeavePlanner;
 import dev.redismaintenance.plan.pod.LegacySettingsRestorer;
 import dev.redismaintenance.plan.pod.MovedPodPlanner;
 import dev.redismaintenance.plan.pod.ReadyConditionGuard;
+import dev.redismaintenance.plan.pod.SavePlanner;
 import dev.redismaintenance.plan.pod.SnapshotPlanner;
 import dev.redismaintenance.plan.pod.UnplannedPromotion;
 import dev.redismaintenance.plan.rehearsal.Rehearsal;
@@ -42,6 +43,8 @@ import java.util.Set;
  * <li>A dry run simulates all steps to the end ({@link Rehearsal}).</li>
  * <li>{@link EnterPlanner} decides on the way into maintenance, and {@link LeavePlanner} on the return to service. A
  *     snapshot that the user has requested is taken first ({@link SnapshotPlanner}).</li>
+ * <li>After a slot migration, the servers save before the pod is released or the maintenance ends
+ *     ({@link SavePlanner}).</li>
  * <li>A step that the operator's settings do not allow is refused. During a failover, a step waits
  *     ({@link FailoverPacing}).</li>
  * <li>A pod that needs no further step is evicted if the maintenance of its worker asks for the eviction
@@ -96,7 +99,7 @@ final class PodDecider {
         if (blocked.isEmpty() && asked.wants() && situation.hasLeft()) {
             Decision away = asked.dryRun()
                     ? MovedPodPlanner.rest(situation, request)
-                    : MovedPodPlanner.decide(situation, request);
+                    : afterSaves(MovedPodPlanner.decide(situation, request), request);
             return PodDecision.of(FailoverPacing.apply(refuseIfNotAllowed(away), situation, request.name(), now));
         }
         if (blocked.isEmpty() && asked.dryRun()) {
@@ -112,8 +115,8 @@ final class PodDecider {
             return PodDecision.of(reverted.get());
         }
         Decision planned = blocked.orElseGet(() -> asked.wants()
-                ? ReadyConditionGuard.apply(EnterPlanner.decide(situation, request), situation, request)
-                : LeavePlanner.decide(situation, request, outOfPatience));
+                ? ReadyConditionGuard.apply(afterSaves(EnterPlanner.decide(situation, request), request), situation, request)
+                : afterSaves(LeavePlanner.decide(situation, request, outOfPatience), request));
         Decision decided = seen.wanted()
                 .map(w -> SnapshotPlanner.decide(planned, situation, request, w, seen.blocked()))
                 .orElse(planned);
@@ -127,6 +130,10 @@ final class PodDecider {
                 namingRevertedSettings(paced),
                 Optional.empty(),
                 outOfPatience && situation.slots().moving());
+    }
+
+    private Decision afterSaves(Decision planned, Request request) {
+        return SavePlanner.apply(planned, situation, asked.wants(), asked.wants() || !request.skipShardsRestore());
     }
 
     /**

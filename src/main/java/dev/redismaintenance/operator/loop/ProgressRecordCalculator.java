@@ -6,11 +6,13 @@ import dev.redismaintenance.cluster.text.TimeText;
 import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.operator.observe.WorkerObservation;
 import dev.redismaintenance.operator.resource.MaintenanceRequest;
+import dev.redismaintenance.operator.resource.PendingSavesText;
 import dev.redismaintenance.operator.resource.ProgressRecord;
 import dev.redismaintenance.operator.resource.ProgressRecord.Fact;
 import dev.redismaintenance.operator.resource.ProgressRecord.Text;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.MaintenanceStage;
+import dev.redismaintenance.plan.PendingSaves;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Recorded;
 import dev.redismaintenance.plan.Request;
@@ -80,11 +82,15 @@ record ProgressRecordCalculator(MaintenanceRequest asked, Decision decision, boo
                                 || (before.is(Fact.RESTORED)
                                         && (decision instanceof Decision.Done
                                                 || s.recorded().isEmpty())))));
+        PendingSaves unsaved = decision instanceof Decision.Act act
+                ? s.slots().unsaved().before(act.step(), s.view())
+                : s.slots().unsaved();
         return record(
                 s.slots().moving(),
                 facts,
                 ProgressRecord.present(Map.of(
                         Text.SNAPSHOT, snapshot,
+                        Text.UNSAVED, Optional.of(PendingSavesText.write(unsaved)),
                         Text.SINCE,
                                 snapshot.map(
                                         name -> s.mark().flatMap(Mark::time).orElse(request.since())),

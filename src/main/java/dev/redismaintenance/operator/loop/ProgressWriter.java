@@ -23,7 +23,7 @@ record ProgressWriter(Kubernetes kubernetes) {
 
     /**
      * Returns whether the progress annotation of the NodeMaintenance has to be written now. Other maintenances and
-     * operator pods act on a new stage, a requested failover, and a pod's move to or from its worker, so these are
+     * operator pods act on a new stage, a requested failover, a missing save, and a pod's move to or from its worker, so these are
      * written at once. The exception is the short steps of a pod that serves on another worker. All other facts can be
      * observed again, so they wait for the next write of the status.
      *
@@ -50,6 +50,7 @@ record ProgressWriter(Kubernetes kubernetes) {
                 && asked.spec().getMode().enters()
                 && !before.stage().returns();
         return beginsToReturn
+                || !next.get(ProgressRecord.Text.UNSAVED).equals(before.get(ProgressRecord.Text.UNSAVED))
                 || (next.is(Fact.FAILOVER) && !before.is(Fact.FAILOVER))
                 || (next.stage() != asked.stage() && !(ordinary && before.stage() == MaintenanceStage.RELEASED))
                 || (asked.wants()

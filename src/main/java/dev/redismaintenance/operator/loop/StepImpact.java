@@ -89,6 +89,7 @@ record StepImpact(Kind kind, String request, Set<String> pods, boolean grants) {
                     SetSetting,
                     SetSettings,
                     CountSlots,
+                    SaveKeys,
                     Meet,
                     MeetAll,
                     RemoveMark,

@@ -7,7 +7,6 @@ import dev.redismaintenance.cluster.node.NodeReport;
 import dev.redismaintenance.cluster.slots.KeyLoss;
 import dev.redismaintenance.cluster.slots.Transfer;
 import dev.redismaintenance.cluster.view.Member;
-import dev.redismaintenance.gate.Room;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.operator.memory.NamespaceMemory;
@@ -71,9 +70,10 @@ public record StepRunner(Kubernetes kubernetes, Servers servers, OperatorMemory 
                         seen.situation().view().all().stream().filter(m -> m.role() == Role.PRIMARY).map(Member::id).toList();
                 known.workers().move(pod, s.transfers(),
                         new SlotWorkers.Terms(seen.asked().spec().getMaxConcurrentMoves(), allowed(s, seen.situation()),
-                                seen.onlyKeyByKey(), report -> mayFork(seen, report)),
+                                seen.onlyKeyByKey()),
                         seen.endpoints(), primaries);
             }
+            case Step.SaveKeys s -> forEach(s.nodes(), id -> known.workers().startSave(endpoint(seen, id)));
             case Step.Adopt s -> adopt(s, seen);
             case Step.StopSlots s -> {
                 known.workers().stop(pod);
@@ -113,10 +113,6 @@ public record StepRunner(Kubernetes kubernetes, Servers servers, OperatorMemory 
             }
             throw e;
         }
-    }
-
-    private static boolean mayFork(Observation seen, NodeReport now) {
-        return seen.situation().view().withReport(now.id(), before -> now).member(now.id()).flatMap(Room::cannotFork).isEmpty();
     }
 
     /** Of what others have left half-way no key is lost: nobody has allowed it. */

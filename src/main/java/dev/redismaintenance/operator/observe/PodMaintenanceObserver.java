@@ -23,6 +23,7 @@ import dev.redismaintenance.operator.memory.ServerAbsenceTimers;
 import dev.redismaintenance.operator.memory.ServerAnswerCache;
 import dev.redismaintenance.operator.resource.MaintenanceIntent;
 import dev.redismaintenance.operator.resource.MaintenanceRequest;
+import dev.redismaintenance.operator.resource.PendingSavesText;
 import dev.redismaintenance.operator.resource.ProgressRecord.Fact;
 import dev.redismaintenance.plan.Permissions;
 import dev.redismaintenance.plan.PodWorkerPresence;
@@ -161,7 +162,7 @@ final class PodMaintenanceObserver {
                 subject,
                 otherOperations(cluster, others),
                 rights(cluster, choice, preflight, answers),
-                slots,
+                slots.with(PendingSavesText.read(self, all).in(view, slots.moving())),
                 choice.recorded(),
                 RememberedFacts.NOTHING);
         List<Placement> going =

@@ -75,6 +75,8 @@ public record ProgressRecord(
         SLOTLESS,
         /** When the node was promoted during its maintenance. */
         PROMOTED,
+        /** The servers that have not saved since slots moved, as {@link PendingSavesText} writes them. */
+        UNSAVED,
         /** The pods of the worker that have no NodeMaintenance yet, separated by commas. */
         PENDING,
         /**

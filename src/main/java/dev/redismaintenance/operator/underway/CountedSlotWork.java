@@ -2,13 +2,11 @@ package dev.redismaintenance.operator.underway;
 
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.SlotRanges;
-import dev.redismaintenance.cluster.node.NodeReport;
 import dev.redismaintenance.cluster.slots.Inventory;
 import dev.redismaintenance.server.Endpoint;
 import dev.redismaintenance.server.ServerException;
 import dev.redismaintenance.server.SlotWork;
 import java.util.function.LongConsumer;
-import java.util.function.Predicate;
 
 /** Work on slots, of which is told how many bytes have arrived as soon as they have. */
 public record CountedSlotWork(SlotWork work, LongConsumer moved) implements SlotWork {
@@ -24,8 +22,8 @@ public record CountedSlotWork(SlotWork work, LongConsumer moved) implements Slot
     }
 
     @Override
-    public void save(Endpoint server, Predicate<NodeReport> roomToFork, Listener listener) throws ServerException {
-        work.save(server, roomToFork, listener);
+    public void startSave(Endpoint server) throws ServerException {
+        work.startSave(server);
     }
 
     @Override

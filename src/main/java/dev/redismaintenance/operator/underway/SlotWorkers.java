@@ -2,7 +2,6 @@ package dev.redismaintenance.operator.underway;
 
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.SlotRanges;
-import dev.redismaintenance.cluster.node.NodeReport;
 import dev.redismaintenance.cluster.slots.Inventory;
 import dev.redismaintenance.cluster.slots.KeyLoss;
 import dev.redismaintenance.cluster.slots.Transfer;
@@ -27,7 +26,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
-import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,7 +36,6 @@ import org.slf4j.LoggerFactory;
  * <li>Work runs in threads of its own; a turn of the loop only starts it, looks at it and tells it to stop.</li>
  * <li>A count asks up to {@link #COUNTED_AT_ONCE} servers side by side. When one fails the others are counted all the same.</li>
  * <li>A move runs its transfers in order, as many at the same time as is asked for. When one fails the others come to an end.</li>
- * <li>Targets and sources save when the keys have arrived ({@link SlotWork#save}); the move lasts until then.</li>
  * <li>What failed is told to the planner as long as it is not to be tried again: a pause that doubles up to half a minute, once for each piece of
  * work that failed, until a move ends well. A count that does says nothing of the next move. Where a server went away at our commands twice
  * in a row, it is {@link #AFTER_ENDS}: one whose disk is full ends each time.</li>
@@ -80,9 +77,8 @@ public final class SlotWorkers {
      * @param atOnce  how many transfers may run side by side
      * @param allowed which keys may be lost for want of room
      * @param noFork  the servers that have no room for an atomic migration
-     * @param maySave whether a server has room for a fork, by its report after the keys have arrived
      */
-    public record Terms(int atOnce, KeyLoss allowed, Set<NodeId> noFork, Predicate<NodeReport> maySave) {
+    public record Terms(int atOnce, KeyLoss allowed, Set<NodeId> noFork) {
     }
 
     /** What a pod's worker does and has found. */
@@ -177,38 +173,26 @@ public final class SlotWorkers {
         int threads = Math.min(terms.atOnce(), transfers.size());
         long bytes = transfers.stream().mapToLong(t -> Optional.ofNullable(desk.counted.get(t.from())).map(i -> i.bytes(t.slots())).orElse(0L)).sum();
         Task task = new Task(transfers, bytes, clock.instant(), threads, mayAct);
-        Errand errand = new Errand(desk, task, terms, endpoints, primaries, new MigrationSaveTracker(transfers));
+        Errand errand = new Errand(desk, task, terms, endpoints, primaries);
         begin(desk, task, () -> {
             try {
                 for (Transfer t = queue.poll(); t != null && !task.stopped(); t = queue.poll()) {
                     move(errand, t);
-                    save(errand);
                 }
             } catch (ServerException e) {
                 task.stop = true;
                 throw e;
-            } finally {
-                save(errand);
             }
         });
     }
 
-    /** The slots have moved whether or not the servers save, so a failure here is no failure of the move. */
-    private void save(Errand errand) {
-        for (NodeId node : errand.arrived().takeDue(errand.task().stopped())) {
-            try {
-                if (mayAct.getAsBoolean()) {
-                    work.save(endpoint(errand.endpoints(), node), errand.terms().maySave(), errand.task());
-                }
-            } catch (ServerException e) {
-                LOG.warn("node {} would restart with its keys from before the move, until it saves: {}", node.brief(), e.getMessage());
-            }
-        }
+    /** Returns at once, because the server saves in a process of its own. */
+    public void startSave(Endpoint server) throws ServerException {
+        work.startSave(server);
     }
 
     /** What the transfers of a move have in common. */
-    private record Errand(Desk desk, Task task, Terms terms, Map<NodeId, Endpoint> endpoints, List<NodeId> primaries,
-            MigrationSaveTracker arrived) {
+    private record Errand(Desk desk, Task task, Terms terms, Map<NodeId, Endpoint> endpoints, List<NodeId> primaries) {
     }
 
     private void move(Errand errand, Transfer t) throws ServerException {
@@ -227,7 +211,6 @@ public final class SlotWorkers {
                     Optional.ofNullable(desk.counted.get(t.from())).filter(i -> i.covers(t.slots())),
                     errand.terms().allowed(), !errand.terms().noFork().contains(t.from()), endpoints), one);
         } finally {
-            errand.arrived().ended(t, one.keys);
             if (!one.arrived.isEmpty()) {
                 desk.delivered.add(new Transfer(t.from(), t.to(), one.arrived));
                 desk.finished.add(new Finished(new Transfer(t.from(), t.to(), one.arrived), one.keys, one.bytes, one.dropped,

@@ -75,7 +75,7 @@ final class Imagined {
             // counting is carried out in truth: it only reads
             case Step.CountSlots _, Step.RecordSnapshot _ -> s;
             case Step.UpdateRecord _, Step.CordonNode _, Step.UncordonNode _, Step.DisownCordon _, Step.BeginPod _, Step.TellPod _,
-                    Step.EndPod _, Step.EvictPod _, Step.GiveUp _ ->
+                    Step.SaveKeys _, Step.EndPod _, Step.EvictPod _, Step.GiveUp _ ->
                     throw new IllegalStateException("nobody has thought of what comes of " + step);
         };
     }

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.SlotRanges;
-import dev.redismaintenance.cluster.node.NodeReport;
 import dev.redismaintenance.cluster.slots.Inventory;
 import dev.redismaintenance.memory.Topology;
 import dev.redismaintenance.operator.simulation.world.InMemoryKubernetes;
@@ -26,7 +25,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import org.slf4j.MDC;
 
@@ -47,7 +45,7 @@ class LogContextTest {
         }
 
         @Override
-        public void save(Endpoint server, Predicate<NodeReport> roomToFork, Listener listener) {
+        public void startSave(Endpoint server) {
             throw new UnsupportedOperationException();
         }
 

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.SlotRanges;
 import dev.redismaintenance.cluster.node.Copies;
-import dev.redismaintenance.cluster.node.NodeReport;
 import dev.redismaintenance.cluster.slots.Inventory;
 import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.SlotsSeen;
@@ -22,7 +21,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
-import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
 class SlotCountCacheTest {
@@ -59,7 +57,7 @@ class SlotCountCacheTest {
         }
 
         @Override
-        public void save(Endpoint server, Predicate<NodeReport> roomToFork, Listener listener) {
+        public void startSave(Endpoint server) {
             throw new AssertionError("a preview has saved");
         }
     }

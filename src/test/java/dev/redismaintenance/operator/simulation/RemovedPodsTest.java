@@ -68,8 +68,7 @@ class RemovedPodsTest {
 
     private void assertWaitsForReplica(String pod) {
         namespace.seconds(SOON);
-        String refusal = namespace.takeRefusals().get(pod);
-        assertTrue(refusal.contains("WaitingForReplica"), refusal);
+        assertEquals("False WaitingForReplica", namespace.world.ready(namespace.pods.machineOf(pod)), namespace::toString);
         assertFalse(cache.slotsMoved());
     }
 

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.SlotRanges;
-import dev.redismaintenance.cluster.node.NodeReport;
 import dev.redismaintenance.cluster.slots.Inventory;
 import dev.redismaintenance.server.Endpoint;
 import dev.redismaintenance.server.ServerException;
@@ -17,7 +16,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
@@ -45,7 +43,7 @@ class CountedSlotWorkTest {
             }
 
             @Override
-            public void save(Endpoint server, Predicate<NodeReport> roomToFork, Listener listener) {
+            public void startSave(Endpoint server) {
                 throw new UnsupportedOperationException();
             }
 

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.SlotRanges;
-import dev.redismaintenance.cluster.node.NodeReport;
 import dev.redismaintenance.cluster.slots.Inventory;
 import dev.redismaintenance.cluster.slots.KeyLoss;
 import dev.redismaintenance.cluster.slots.Transfer;
@@ -22,7 +21,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -57,8 +55,8 @@ class SlotWorkersTest {
         }
 
         @Override
-        public void save(Endpoint server, Predicate<NodeReport> roomToFork, Listener listener) {
-            // MigrationSaveTrackerTest covers the saves
+        public void startSave(Endpoint server) {
+            throw new AssertionError("a move has saved by itself");
         }
 
         @Override
@@ -77,7 +75,7 @@ class SlotWorkersTest {
 
     @Test
     void as_many_transfers_run_side_by_side_as_is_asked_for() {
-        workers.move("pod", TRANSFERS, new SlotWorkers.Terms(2, KeyLoss.NONE, Set.of(), r -> true), endpoints(), List.of());
+        workers.move("pod", TRANSFERS, new SlotWorkers.Terms(2, KeyLoss.NONE, Set.of()), endpoints(), List.of());
         assertEquals(2, threads.size());
         work();
         assertEquals(List.of(1, 2, 3), begun);
@@ -85,7 +83,7 @@ class SlotWorkersTest {
 
     @Test
     void there_are_no_more_threads_than_transfers() {
-        workers.move("pod", TRANSFERS, new SlotWorkers.Terms(Integer.MAX_VALUE, KeyLoss.NONE, Set.of(), r -> true), endpoints(), List.of());
+        workers.move("pod", TRANSFERS, new SlotWorkers.Terms(Integer.MAX_VALUE, KeyLoss.NONE, Set.of()), endpoints(), List.of());
         assertEquals(3, threads.size());
     }
 
@@ -100,7 +98,7 @@ class SlotWorkersTest {
     @Test
     void what_has_arrived_when_a_move_is_broken_off_is_told_too() {
         breaksOff = true;
-        workers.move("pod", TRANSFERS.subList(0, 1), new SlotWorkers.Terms(1, KeyLoss.NONE, Set.of(), r -> true), endpoints(), List.of());
+        workers.move("pod", TRANSFERS.subList(0, 1), new SlotWorkers.Terms(1, KeyLoss.NONE, Set.of()), endpoints(), List.of());
         work();
         assertEquals("gone", seen(0).failure().orElseThrow().message());
         assertEquals(TRANSFERS.subList(0, 1), workers.takeFinished("pod").stream().map(SlotWorkers.Finished::transfer).toList());
@@ -194,8 +192,8 @@ class SlotWorkersTest {
 
     @Test
     void what_nobody_names_any_more_is_stopped_and_forgotten() {
-        workers.move("pod", TRANSFERS, new SlotWorkers.Terms(1, KeyLoss.NONE, Set.of(), r -> true), endpoints(), List.of());
-        workers.move("another", TRANSFERS, new SlotWorkers.Terms(1, KeyLoss.NONE, Set.of(), r -> true), endpoints(), List.of());
+        workers.move("pod", TRANSFERS, new SlotWorkers.Terms(1, KeyLoss.NONE, Set.of()), endpoints(), List.of());
+        workers.move("another", TRANSFERS, new SlotWorkers.Terms(1, KeyLoss.NONE, Set.of()), endpoints(), List.of());
         workers.keep(Set.of("another"));
         work();
         assertEquals(List.of(1, 2, 3), begun, "those of the other pod");
@@ -203,7 +201,7 @@ class SlotWorkersTest {
     }
 
     private void move(int atOnce) {
-        workers.move("pod", TRANSFERS, new SlotWorkers.Terms(atOnce, KeyLoss.NONE, Set.of(), r -> true), endpoints(), List.of());
+        workers.move("pod", TRANSFERS, new SlotWorkers.Terms(atOnce, KeyLoss.NONE, Set.of()), endpoints(), List.of());
         work();
     }
 

@@ -294,9 +294,9 @@ class NodeNameIT {
         return certain(planned.getStatus().getPlan().stream().map(PlanStep::getStep).toList());
     }
 
-    /** Without reads, and what the servers may do by themselves a moment before we do. */
+    /** Without reads, saves, and what the servers may do by themselves a moment before we do. */
     private static List<String> certain(List<String> steps) {
-        return steps.stream().filter(step -> !Set.of("CountSlots", "Meet").contains(step)).toList();
+        return steps.stream().filter(step -> !Set.of("CountSlots", "Meet", "SaveKeys").contains(step)).toList();
     }
 
     /** They count up when one is changed, and also when it is deleted. */

@@ -29,8 +29,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code dryRun: true} on real servers: nothing is touched, and the real run does what was foreseen. */
 class DryRunIT {
-    /** Reads, and what the servers may do by themselves a moment before we do. */
-    private static final Set<String> NOT_FORESEEN = Set.of("CountSlots", "Meet");
+    /** Reads, saves, and what the servers may do by themselves a moment before we do. */
+    private static final Set<String> NOT_FORESEEN = Set.of("CountSlots", "SaveKeys", "Meet");
 
     private static final String PLAN = "kubectl get rnm patch -o jsonpath='{range .status.plan[*]}{.survives}{\"  \"}{.step}{\": \"}{.message}{\"\\n\"}{end}'";
 

@@ -1,11 +1,13 @@
 package dev.redismaintenance.operator.scenario.slots;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import dev.redismaintenance.operator.support.Scene;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.tier.Variants;
 import java.time.Duration;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import redis.clients.jedis.Jedis;
 
@@ -37,6 +39,29 @@ class SavedKeysIT {
             scene.maintenances.delete("patch");
             scene.maintenances.awaitGone("patch");
             crash(scene, "cache-0");
+            assertEquals(keys, scene.cluster.keys());
+        }
+    }
+
+    @Test
+    void a_target_that_has_not_saved_holds_the_maintenance_across_a_restart_of_the_operator() {
+        try (Scene scene =
+                new Scene("valkey:9.1", spec -> spec.replicasPerPrimary(0).args("--appendonly", "no"))) {
+            long keys = scene.cluster.keys();
+            try (Jedis target = scene.cluster.jedis("cache-1")) {
+                target.save();
+                target.aclSetUser("default", "-bgsave");
+                scene.maintenances.on("patch", "cache-0");
+                scene.maintenances.awaitStalled("patch", Reason.KeysNotSaved);
+                assertFalse(scene.servesSlots("cache-0"));
+                scene.stopOperator();
+                target.aclSetUser("default", "+bgsave");
+            }
+
+            scene.startOperator();
+            scene.maintenances.awaitReady("patch", Reason.InMaintenance);
+
+            crash(scene, "cache-1");
             assertEquals(keys, scene.cluster.keys());
         }
     }
