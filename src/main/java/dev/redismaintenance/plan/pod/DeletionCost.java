@@ -244,6 +244,10 @@ public enum DeletionCost {
      * maintenance does not answer, its stop is harmless as long as other primaries serve its former slots.
      */
     private static DeletionCost ofEmpty(Situation s, Member node) {
+        if (s.slots().unsaved().holds()) {
+            // Its file is the only copy of the moved keys on a disk, and it overwrites that file when it stops.
+            return LAST_COPY;
+        }
         if (s.mark().filter(mark -> !mark.open()).isPresent()) {
             boolean empty = node.report().filter(r -> r.keys() == 0).isPresent();
             boolean leftBehind = KeysLeftBehind.againstRelease(s.view(), node).isPresent();
