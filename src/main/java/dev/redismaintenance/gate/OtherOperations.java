@@ -4,6 +4,7 @@ import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.SlotRanges;
 import dev.redismaintenance.cluster.view.Rollout;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -18,6 +19,7 @@ import java.util.Set;
  * @param emptyPods the pods that belong to the cluster's controllers, but whose servers are empty and are not cluster
  *     members
  * @param removed the nodes without slots whose pods a scale-down has removed. Nothing waits for them
+ * @param awaitedPause the message that asks to pause another operator, which would give slots to the emptied node
  */
 public record OtherOperations(
         List<Peer> peers,
@@ -27,7 +29,8 @@ public record OtherOperations(
         List<Takeover> takeovers,
         List<UnavailableReplica> away,
         Set<String> emptyPods,
-        Set<NodeId> removed) {
+        Set<NodeId> removed,
+        Optional<String> awaitedPause) {
     public static final OtherOperations NONE =
             new OtherOperations(List.of(), Set.of(), SlotRanges.NONE, List.of(), List.of());
 
@@ -43,7 +46,7 @@ public record OtherOperations(
 
     public OtherOperations(
             List<Peer> peers, Set<NodeId> lent, SlotRanges guests, List<Rollout> rollouts, List<Takeover> takeovers) {
-        this(peers, lent, guests, rollouts, takeovers, List.of(), Set.of(), Set.of());
+        this(peers, lent, guests, rollouts, takeovers, List.of(), Set.of(), Set.of(), Optional.empty());
     }
 
     /**
@@ -51,23 +54,27 @@ public record OtherOperations(
      * replicas and the slots that they have moved.
      */
     public OtherOperations with(List<Peer> others, Set<NodeId> spares, SlotRanges movedSlots) {
-        return new OtherOperations(others, spares, movedSlots, rollouts, takeovers, away, emptyPods, removed);
+        return new OtherOperations(others, spares, movedSlots, rollouts, takeovers, away, emptyPods, removed, awaitedPause);
     }
 
     public OtherOperations withAway(List<UnavailableReplica> replicas) {
-        return new OtherOperations(peers, lent, guests, rollouts, takeovers, replicas, emptyPods, removed);
+        return new OtherOperations(peers, lent, guests, rollouts, takeovers, replicas, emptyPods, removed, awaitedPause);
     }
 
     public OtherOperations withEmptyPods(Set<String> pods) {
-        return new OtherOperations(peers, lent, guests, rollouts, takeovers, away, pods, removed);
+        return new OtherOperations(peers, lent, guests, rollouts, takeovers, away, pods, removed, awaitedPause);
     }
 
     public OtherOperations withRemoved(Set<NodeId> nodes) {
-        return new OtherOperations(peers, lent, guests, rollouts, takeovers, away, emptyPods, nodes);
+        return new OtherOperations(peers, lent, guests, rollouts, takeovers, away, emptyPods, nodes, awaitedPause);
+    }
+
+    public OtherOperations withAwaitedPause(Optional<String> message) {
+        return new OtherOperations(peers, lent, guests, rollouts, takeovers, away, emptyPods, removed, message);
     }
 
     /** Returns a copy with these failovers. */
     public OtherOperations after(List<Takeover> failovers) {
-        return new OtherOperations(peers, lent, guests, rollouts, failovers, away, emptyPods, removed);
+        return new OtherOperations(peers, lent, guests, rollouts, failovers, away, emptyPods, removed, awaitedPause);
     }
 }

@@ -13,8 +13,15 @@ import java.util.function.Function;
  * @param name describes the custom resource or the program that manages the pod, for messages
  * @param pause the command that pauses that operator for this cluster only; empty if no such command is known. The text
  *     may add an alternative for versions that ignore the command
+ * @param paused whether a person has confirmed with {@link #PAUSED} that this operator is paused
  */
-public record ManagingOperator(String name, Optional<String> pause) {
+public record ManagingOperator(String name, Optional<String> pause, boolean paused) {
+    /**
+     * The annotation with which a person confirms the pause. The operator may not read the other operator's resources,
+     * and they would not show a Deployment that is scaled to 0. The annotation is on the pod, so it ends with the pod.
+     */
+    public static final String PAUSED = "redis-maintenance.dev/operator-paused";
+
     public static final String ANY_PAUSE = "for example by scaling its Deployment to 0";
 
     private static final String MANAGED_BY = "app.kubernetes.io/managed-by";
@@ -33,6 +40,10 @@ public record ManagingOperator(String name, Optional<String> pause) {
     /** The API group of a RedisCluster (OT-CONTAINER-KIT/redis-operator). */
     private static final String REDIS_GROUP = "redis.redis.opstreelabs.in/";
 
+    public ManagingOperator(String name, Optional<String> pause) {
+        this(name, pause, false);
+    }
+
     /** @param statefulSet finds a StatefulSet by its name, or returns empty if it may not be read */
     public static Optional<ManagingOperator> of(
             Pod pod, Function<String, Optional<? extends HasMetadata>> statefulSet) {
@@ -44,10 +55,13 @@ public record ManagingOperator(String name, Optional<String> pause) {
         Optional<String> program = label(pod, MANAGED_BY)
                 .or(() -> set.flatMap(s -> label(s, MANAGED_BY)))
                 .filter(name -> !name.equals(HELM));
+        boolean paused = Optional.ofNullable(pod.getMetadata().getAnnotations())
+                .filter(annotations -> "true".equals(annotations.get(PAUSED)))
+                .isPresent();
         return owner.map(o -> o.getKind() + " " + o.getName()
                         + program.map(p -> " (" + MANAGED_BY + ": " + p + ")").orElse(""))
                 .or(() -> program.map(p -> "the pod (" + MANAGED_BY + ": " + p + ")"))
-                .map(name -> new ManagingOperator(name, pause(pod, owner)));
+                .map(name -> new ManagingOperator(name, pause(pod, owner), paused));
     }
 
     /** Returns the end of a sentence that asks the user to pause the managing operator. */
@@ -62,6 +76,16 @@ public record ManagingOperator(String name, Optional<String> pause) {
      */
     public boolean refillsPrimaries() {
         return pause.isPresent();
+    }
+
+    /** Returns why the slots of the pod must not move yet, with the next step. Returns empty if they may move. */
+    public Optional<String> awaitedPause(String namespace, String pod) {
+        if (!refillsPrimaries() || paused) {
+            return Optional.empty();
+        }
+        return Optional.of("the operator that manages " + name + " would move slots back to " + pod
+                + " just before it stops. Pause that operator, " + howToPause()
+                + ", and confirm that with: kubectl annotate -n " + namespace + " pod " + pod + " " + PAUSED + "=true");
     }
 
     /**

@@ -8,6 +8,8 @@ import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.apps.StatefulSetBuilder;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests that the message names the other operator that manages a pod, and the command that pauses that operator. */
 class ManagingOperatorTest {
@@ -64,6 +66,19 @@ class ManagingOperatorTest {
                                 + " (if the ValkeyCluster gets no condition ReconciliationPaused,"
                                 + " scale that operator's Deployment to 0 instead)"))),
                 ManagingOperator.of(pod, name -> Optional.empty()));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, false", "false, true", "True, true"})
+    void slots_await_the_pause_until_the_pod_confirms_it(String annotation, boolean awaited) {
+        Pod pod = new PodBuilder(pod("valkey.io/v1alpha1", "ValkeyNode", "cache-1-0"))
+                .editMetadata()
+                .addToLabels("valkey.io/cluster", "cache")
+                .addToAnnotations(ManagingOperator.PAUSED, annotation)
+                .endMetadata()
+                .build();
+        ManagingOperator manager = ManagingOperator.of(pod, name -> Optional.empty()).orElseThrow();
+        assertEquals(awaited, manager.awaitedPause("shop", "cache-1-0").isPresent());
     }
 
     @Test

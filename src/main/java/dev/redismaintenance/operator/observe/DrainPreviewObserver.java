@@ -34,6 +34,7 @@ public final class DrainPreviewObserver {
     /** Limits how often a preview measures the keys in one pod's slots: once, and again if that result is outdated. */
     private static final int COUNTS_PER_POD = 2;
 
+    private final Kubernetes kubernetes;
     private final Observer observer;
     private final WorkerPodRehearser pending;
     private final SlotCountCache counts;
@@ -49,7 +50,7 @@ public final class DrainPreviewObserver {
             EvictionSettings settings) {}
 
     public DrainPreviewObserver(Sources sources, OperatorMemory memory, ServerAnswerCache answers) {
-        Kubernetes kubernetes = sources.kubernetes();
+        this.kubernetes = sources.kubernetes();
         this.observer = Observer.ofPreview(kubernetes, sources.servers(), memory, sources.discovery());
         this.pending = new WorkerPodRehearser(
                 kubernetes,
@@ -103,21 +104,22 @@ public final class DrainPreviewObserver {
         return looks;
     }
 
-    private Optional<Map<String, Observation>> withNextCount(WorkerPodRehearser.Found found) {
+    private Optional<Map<String, Observation>> withNextCount(WorkerPodRehearser.Found found) throws KubernetesException {
         for (ClusterRehearsal cluster : found.clusters()) {
             Optional<WorkerRehearsal.One> stop = cluster.rehearsal().stop();
             Optional<Step.CountSlots> step = stop.flatMap(WorkerRehearsal.One::neededCount);
             if (step.isPresent()) {
                 Map<String, Observation> looks = new LinkedHashMap<>(found.looks());
-                looks.compute(stop.get().pod(), (pod, look) -> withCount(look, step.get()));
+                looks.put(stop.get().pod(), withCount(looks.get(stop.get().pod()), step.get()));
                 return Optional.of(looks);
             }
         }
         return Optional.empty();
     }
 
-    private Observation withCount(Observation seen, Step.CountSlots step) {
-        return seen.with(seen.situation().with(counts.add(step, seen)));
+    private Observation withCount(Observation seen, Step.CountSlots step) throws KubernetesException {
+        Situation counted = seen.situation().with(counts.add(step, seen));
+        return seen.with(AwaitedPauseFinder.addTo(counted, kubernetes, seen.asked()));
     }
 
     /**

@@ -223,7 +223,7 @@ final class PodMaintenanceObserver {
             return s;
         }
         Situation listed = new DryRunClientReader(sources.servers(), memory.listedClients(), self, now)
-                .addTo(s, cluster.endpoints());
+                .addTo(AwaitedPauseFinder.addTo(s, kubernetes, self), cluster.endpoints());
         return UsersAndModulesInUse.addTo(listed, sources.servers(), cluster.endpoints(), preflight);
     }
 

@@ -23,7 +23,6 @@ import dev.redismaintenance.operator.resource.MaintenanceIntent;
 import dev.redismaintenance.operator.resource.MaintenanceRequest;
 import dev.redismaintenance.operator.resource.ProgressReader;
 import dev.redismaintenance.operator.resource.ProgressRecord.Fact;
-import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.machine.DrainForecast;
 import dev.redismaintenance.plan.repair.PlacementRepairSearch;
 import dev.redismaintenance.plan.repair.RepairSituation;
@@ -170,8 +169,7 @@ public record ProtectedClusterCheck(
                 forecasts = preview.of(
                         namespace, group.pods(), settings.webhookIn(namespace).isPresent(), answers);
                 boolean matters = PlacementRepairSearch.isNeeded(view)
-                        || view.all().stream().anyMatch(Member::emptyPrimary)
-                        || forecasts.stream().anyMatch(one -> one.reason() == Reason.MovingSlots);
+                        || view.all().stream().anyMatch(Member::emptyPrimary);
                 // To find the Redis operator that manages the cluster, prefer a pod with slots. A node without slots
                 // may belong to another owner.
                 Optional<PodFacts> owned = Stream.concat(

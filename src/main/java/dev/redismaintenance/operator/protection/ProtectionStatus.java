@@ -48,7 +48,7 @@ record ProtectionStatus(Optional<ProtectedClusterStatus> before, Instant now) {
     static final Duration PASSING_WAIT = Duration.ofSeconds(25);
 
     private static final Set<Reason> NEVER_CERTAIN =
-            Set.of(Reason.CountingSlots, Reason.ServerLoading, Reason.UndoneByOthers);
+            Set.of(Reason.CountingSlots, Reason.ServerLoading);
     private static final int LONGEST_MESSAGE = 4000;
     private static final Pattern AMOUNT = Pattern.compile("(?<![\\w.-])\\d{1,15}(\\.\\d{1,6})?(?![\\d.])");
     private static final double SAME_AMOUNT = 0.1;
@@ -119,9 +119,6 @@ record ProtectionStatus(Optional<ProtectedClusterStatus> before, Instant now) {
 
     ProtectedClusterStatus of(Findings found) {
         List<Worker> workers = found.forecasts().stream()
-                .map(forecast -> found.manager()
-                        .map(manager -> withManagingOperator(forecast, manager))
-                        .orElse(forecast))
                 .filter(forecast -> forecast.isHeld() || forecast.outcome() == DrainForecast.Outcome.COPIES)
                 .sorted(Comparator.comparing(DrainForecast::outcome).thenComparing(DrainForecast::worker))
                 .map(forecast -> worker(forecast, found))
@@ -178,25 +175,6 @@ record ProtectionStatus(Optional<ProtectedClusterStatus> before, Instant now) {
                 .map(Member::name)
                 .sorted()
                 .toList();
-    }
-
-    /**
-     * Adds a warning if the drain would migrate slots away, and the cluster's own Redis operator may move them back.
-     * The forecast then calls the drain neither possible nor impossible, because it is a race: the drain succeeds if
-     * the pod is evicted before that operator notices (measured).
-     */
-    private static DrainForecast withManagingOperator(DrainForecast forecast, ManagingOperator manager) {
-        boolean undone = forecast.reason() == Reason.MovingSlots && manager.refillsPrimaries();
-        return undone
-                ? new DrainForecast(
-                        forecast.worker(),
-                        DrainForecast.Outcome.WAITS,
-                        Reason.UndoneByOthers,
-                        forecast.message() + ". The operator that manages " + manager.name()
-                                + " may move them back just before the pod stops, which loses their keys unless the pod has a volume."
-                                + " Add replicas, or pause that operator during drains, "
-                                + manager.howToPause())
-                : forecast;
     }
 
     /**

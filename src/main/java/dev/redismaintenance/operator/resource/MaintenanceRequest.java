@@ -50,7 +50,7 @@ public record MaintenanceRequest(
 
     /** The reasons for refusing a slot migration that the operator finds only by examining the slots' contents. */
     private static final Set<Reason> REFUSALS_FROM_COUNTS =
-            Set.of(Reason.InsufficientCapacity, Reason.KeyTooBig, Reason.LibrariesMissing);
+            Set.of(Reason.InsufficientCapacity, Reason.KeyTooBig, Reason.LibrariesMissing, Reason.UndoneByOthers);
 
     public static final Comparator<MaintenanceRequest> OLDEST_FIRST =
             Comparator.comparing(MaintenanceRequest::created).thenComparing(MaintenanceRequest::uid);

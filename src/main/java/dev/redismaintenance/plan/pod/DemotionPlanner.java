@@ -98,7 +98,7 @@ final class DemotionPlanner {
                 touched.add(spare.id());
                 yield admitHandover(withSpare(spare), replacement().orElse(spare), touched);
             }
-            case SLOTS -> slotsOut().admit(outages.admission(request.scope())).map(this::explainRefusal);
+            case SLOTS -> awaitPause().or(() -> slotsOut().admit(outages.admission(request.scope()))).map(this::explainRefusal);
             case AWAIT_REPLICA, NONE -> {
                 List<Verdict> verdicts = Decisions.ask(s, s.view(), outages.steps(), outages.touched());
                 Decision own = way == Way.AWAIT_REPLICA
@@ -157,9 +157,14 @@ final class DemotionPlanner {
             // First switch cluster-allow-replica-migration off on the shard's replicas. The borrowed node gives the
             // shard an extra replica, and Redis would otherwise move one to a shard that has none.
             case SPARE -> Pin.replicasOf(s, target).or(standIn::next);
-            case SLOTS -> slotsOut().move().map(this::explainRefusal);
+            case SLOTS -> awaitPause().or(() -> slotsOut().move()).map(this::explainRefusal);
             case NONE -> Optional.of(Decisions.refuse(Reason.NoEligibleReplica, noCandidateMessage()));
         };
+    }
+
+    /** Slots that another operator gives to the emptied node after its release would stop with the pod. */
+    private Optional<Decision> awaitPause() {
+        return s.others().awaitedPause().map(message -> Decisions.refuse(Reason.UndoneByOthers, message));
     }
 
     private SlotsOut slotsOut() {

@@ -237,15 +237,11 @@ class VerdictsTest {
     }
 
     @Test
-    void beside_an_operator_that_refills_primaries_the_drain_of_a_shard_without_a_replica_is_not_promised() {
+    void beside_an_operator_that_refills_primaries_the_drain_of_a_shard_without_a_replica_is_held() {
         create(Topology.of(3, 0, 0));
         namespace.kubernetes.managedBy(new ManagingOperator("RedisCluster cache", Optional.of("kubectl annotate it")));
 
-        await(DRAINABLE, "Unknown UndoneByOthers");
-        namespace.seconds(100);
-
-        assertTrue(await(DRAINABLE, "Unknown UndoneByOthers")
-                .endsWith("pause that operator during drains, with: kubectl annotate it"));
+        assertTrue(await(DRAINABLE, "False UndoneByOthers").contains("Pause that operator, with: kubectl annotate it"));
     }
 
     @ParameterizedTest
