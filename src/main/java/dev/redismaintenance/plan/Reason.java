@@ -158,9 +158,9 @@ public enum Reason {
             "The pod is not evicted for its return: it has another node ID, or somebody has removed it or given it another role.",
             "Nothing to do. The maintenance ends, and the pod stays on its new worker."),
     UndoneByOthers(HoldPurpose.SHARD,
-            "Another program, most likely the operator of the cluster, has undone a step of the maintenance twice: it has given "
-                    + "the node slots again, or removed the label of its pod.",
-            "Pause that program until the maintenance is over. Then change the NodeMaintenance, for example its reason, and it continues. "
+            "Another program, most likely the operator of the cluster, is known to give slots to an emptied node. Or it has undone "
+                    + "a step of the maintenance twice: it has given the node slots again, or removed the label of its pod.",
+            "Pause that program until the maintenance is over. Then annotate the pod or change the NodeMaintenance, as the message says. "
                     + "If the node was promoted because the other node of its shard failed each time, repair that node instead."),
     Scattered(HoldPurpose.SHARD,
             "All pods restarted with new addresses and lost contact.",
