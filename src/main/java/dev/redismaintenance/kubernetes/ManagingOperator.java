@@ -61,6 +61,7 @@ public record ManagingOperator(String name, Optional<String> pause, boolean paus
         return owner.map(o -> o.getKind() + " " + o.getName()
                         + program.map(p -> " (" + MANAGED_BY + ": " + p + ")").orElse(""))
                 .or(() -> program.map(p -> "the pod (" + MANAGED_BY + ": " + p + ")"))
+                .or(() -> label(pod, VALKEY_CLUSTER).map(cluster -> "ValkeyCluster " + cluster))
                 .map(name -> new ManagingOperator(name, pause(pod, owner), paused));
     }
 
