@@ -113,6 +113,11 @@ public record Situation(ClusterView view, TargetNode subject, OtherOperations ot
         return others.removed().contains(node);
     }
 
+    /** Returns whether another operator has to be paused before the target's slots may move. */
+    public boolean awaitsPause() {
+        return others.awaitedPause().isPresent();
+    }
+
     public List<Rollout> rollouts() {
         return others.rollouts();
     }

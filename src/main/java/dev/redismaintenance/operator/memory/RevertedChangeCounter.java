@@ -88,7 +88,7 @@ public final class RevertedChangeCounter {
             this.owned = s.target().map(RevertedChangeCounter::claimedBy).orElse(SlotRanges.NONE);
             // The counts are lost when the operator restarts. If the NodeMaintenance says that another program keeps
             // undoing its changes, start at the limit, so that the operator does not move the slots again.
-            if (MaintenanceRequest.of(resource).isStalledBy(Reason.UndoneByOthers) && s.others().awaitedPause().isEmpty()) {
+            if (MaintenanceRequest.of(resource).isStalledBy(Reason.UndoneByOthers) && !s.awaitsPause()) {
                 refilled.times.addAll(Collections.nCopies(ROUNDS, now));
             }
         }
