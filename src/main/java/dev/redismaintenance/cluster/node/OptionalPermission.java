@@ -39,7 +39,11 @@ public enum OptionalPermission {
             "FUNCTION",
             "LOAD",
             "code"),
-    BGSAVE("bgsave", "Saves after slots have moved, on servers with save points and no append-only file. Without it, the maintenance waits for their next save.", "BGSAVE");
+    BGSAVE(
+            "bgsave",
+            "Saves after slots have moved, on servers with save points and no append-only file. Without it, the maintenance"
+                    + " waits for their next save.",
+            "BGSAVE");
 
     private final String right;
     private final String sentence;
