@@ -54,11 +54,13 @@ public record OtherOperations(
      * replicas and the slots that they have moved.
      */
     public OtherOperations with(List<Peer> others, Set<NodeId> spares, SlotRanges movedSlots) {
-        return new OtherOperations(others, spares, movedSlots, rollouts, takeovers, away, emptyPods, removed, awaitedPause);
+        return new OtherOperations(
+                others, spares, movedSlots, rollouts, takeovers, away, emptyPods, removed, awaitedPause);
     }
 
     public OtherOperations withAway(List<UnavailableReplica> replicas) {
-        return new OtherOperations(peers, lent, guests, rollouts, takeovers, replicas, emptyPods, removed, awaitedPause);
+        return new OtherOperations(
+                peers, lent, guests, rollouts, takeovers, replicas, emptyPods, removed, awaitedPause);
     }
 
     public OtherOperations withEmptyPods(Set<String> pods) {

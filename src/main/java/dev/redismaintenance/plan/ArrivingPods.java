@@ -67,7 +67,8 @@ public record ArrivingPods(Situation s) {
         // start before that worker is back.
         boolean bound = peer.released() && member(peer).flatMap(Member::machine).isEmpty();
         return s.automatic()
-                .filter(request -> hasLeft && !bound && peer.node().filter(s::isRemoved).isEmpty())
+                .filter(request ->
+                        hasLeft && !bound && peer.node().filter(s::isRemoved).isEmpty())
                 .filter(request ->
                         peer.node().filter(request.awaited()::contains).isPresent() || peer.is(Peer.Is.REJOINING))
                 .isPresent();

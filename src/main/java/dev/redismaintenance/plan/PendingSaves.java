@@ -47,9 +47,10 @@ public record PendingSaves(List<PendingSave> all) {
     public PendingSaves before(Step step, ClusterView view) {
         return switch (step) {
             case Step.MoveSlots move -> beforeMove(move.transfers(), view);
-            case Step.SaveKeys save -> new PendingSaves(all.stream()
-                    .map(pending -> save.nodes().contains(pending.node()) ? pending.attempted() : pending)
-                    .toList());
+            case Step.SaveKeys save ->
+                new PendingSaves(all.stream()
+                        .map(pending -> save.nodes().contains(pending.node()) ? pending.attempted() : pending)
+                        .toList());
             default -> this;
         };
     }
@@ -81,7 +82,9 @@ public record PendingSaves(List<PendingSave> all) {
         if (view.blind() || moving) {
             return this;
         }
-        return of(all.stream().flatMap(pending -> remaining(pending, view).stream()).toList());
+        return of(all.stream()
+                .flatMap(pending -> remaining(pending, view).stream())
+                .toList());
     }
 
     private static Optional<PendingSave> remaining(PendingSave pending, ClusterView view) {
@@ -147,7 +150,10 @@ public record PendingSaves(List<PendingSave> all) {
         return node.report()
                         .filter(report -> hasSavePoints(report) || appends(report))
                         .isPresent()
-                && node.pod().filter(pod -> !pod.volumes().isEmpty() || pod.reach().container().writesVolume()).isPresent();
+                && node.pod()
+                        .filter(pod -> !pod.volumes().isEmpty()
+                                || pod.reach().container().writesVolume())
+                        .isPresent();
     }
 
     private static boolean hasSavePoints(NodeReport report) {

@@ -77,7 +77,8 @@ class ManagingOperatorTest {
                 .addToAnnotations(ManagingOperator.PAUSED, annotation)
                 .endMetadata()
                 .build();
-        ManagingOperator manager = ManagingOperator.of(pod, name -> Optional.empty()).orElseThrow();
+        ManagingOperator manager =
+                ManagingOperator.of(pod, name -> Optional.empty()).orElseThrow();
         assertEquals(awaited, manager.awaitedPause("shop", "cache-1-0").isPresent());
     }
 

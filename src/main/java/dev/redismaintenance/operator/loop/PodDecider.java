@@ -115,7 +115,8 @@ final class PodDecider {
             return PodDecision.of(reverted.get());
         }
         Decision planned = blocked.orElseGet(() -> asked.wants()
-                ? ReadyConditionGuard.apply(afterSaves(EnterPlanner.decide(situation, request), request), situation, request)
+                ? ReadyConditionGuard.apply(
+                        afterSaves(EnterPlanner.decide(situation, request), request), situation, request)
                 : afterSaves(LeavePlanner.decide(situation, request, outOfPatience), request));
         Decision decided = seen.wanted()
                 .map(w -> SnapshotPlanner.decide(planned, situation, request, w, seen.blocked()))

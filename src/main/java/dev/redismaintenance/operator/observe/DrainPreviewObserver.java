@@ -104,7 +104,8 @@ public final class DrainPreviewObserver {
         return looks;
     }
 
-    private Optional<Map<String, Observation>> withNextCount(WorkerPodRehearser.Found found) throws KubernetesException {
+    private Optional<Map<String, Observation>> withNextCount(WorkerPodRehearser.Found found)
+            throws KubernetesException {
         for (ClusterRehearsal cluster : found.clusters()) {
             Optional<WorkerRehearsal.One> stop = cluster.rehearsal().stop();
             Optional<Step.CountSlots> step = stop.flatMap(WorkerRehearsal.One::neededCount);

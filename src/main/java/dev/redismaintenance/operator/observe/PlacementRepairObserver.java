@@ -51,7 +51,8 @@ public record PlacementRepairObserver(Kubernetes kubernetes, ClusterDiscovery di
         Set<String> seeds = request.seeds().stream().map(PodFacts::name).collect(Collectors.toSet());
         ClusterOverview.Seen found = new ClusterOverview(kubernetes, discovery)
                 .look(namespace, pod -> seeds.contains(pod.name()), PodQuery.named(seeds), answers);
-        ClusterView view = RemovedNodeFinder.withoutRemoved(kubernetes, namespace, CredentialNumbering.addTo(found.view(), found.endpoints()));
+        ClusterView view = RemovedNodeFinder.withoutRemoved(
+                kubernetes, namespace, CredentialNumbering.addTo(found.view(), found.endpoints()));
         // Check the Redis user's permissions, and whether another operator manages the cluster, only before the repair
         // begins to change roles. A change that is under way has already passed these checks.
         boolean plans = request.report().repair().change().isEmpty() && PlacementRepairSearch.isNeeded(view);

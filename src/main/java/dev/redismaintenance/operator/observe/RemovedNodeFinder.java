@@ -48,7 +48,8 @@ public final class RemovedNodeFinder {
             return view;
         }
         ClusterView remaining = view;
-        for (NodeId node : new RemovedNodeFinder(kubernetes, namespace, view, kubernetes.pods(namespace)).find(List.of())) {
+        for (NodeId node :
+                new RemovedNodeFinder(kubernetes, namespace, view, kubernetes.pods(namespace)).find(List.of())) {
             remaining = remaining.without(node);
         }
         return remaining;
@@ -75,7 +76,9 @@ public final class RemovedNodeFinder {
     }
 
     private static boolean isMissed(Member node) {
-        return !node.voter() && (!node.reachable() || node.pod().filter(PodFacts::terminating).isPresent());
+        return !node.voter()
+                && (!node.reachable()
+                        || node.pod().filter(PodFacts::terminating).isPresent());
     }
 
     private boolean isRemoved(Member node, List<Placement> snapshots) throws KubernetesException {
@@ -140,7 +143,8 @@ public final class RemovedNodeFinder {
     }
 
     private boolean isScaledAway(PodFacts pod) throws KubernetesException {
-        return pod.reach().statefulSet().isPresent() && isScaledAway(pod.name(), pod.reach().statefulSet().get());
+        return pod.reach().statefulSet().isPresent()
+                && isScaledAway(pod.name(), pod.reach().statefulSet().get());
     }
 
     private boolean isScaledAway(String pod) throws KubernetesException {

@@ -81,7 +81,8 @@ public record ProtectedClusterCheck(
         }
         ServerAnswerCache answers = new ServerAnswerCache();
         ClusterOverview.Seen seen = preview.cluster(namespace, scheduled.seeds(), answers);
-        ClusterView view = ResilienceCheck.withOwnRoles(RemovedNodeFinder.withoutRemoved(kubernetes, namespace, seen.view()));
+        ClusterView view =
+                ResilienceCheck.withOwnRoles(RemovedNodeFinder.withoutRemoved(kubernetes, namespace, seen.view()));
         roles.compareWith(seen);
         WorkloadGroup group = scheduled.as(view, groups(namespace));
         if (group.workloads().isEmpty()) {

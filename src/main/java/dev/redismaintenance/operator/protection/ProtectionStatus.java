@@ -47,8 +47,7 @@ record ProtectionStatus(Optional<ProtectedClusterStatus> before, Instant now) {
      */
     static final Duration PASSING_WAIT = Duration.ofSeconds(25);
 
-    private static final Set<Reason> NEVER_CERTAIN =
-            Set.of(Reason.CountingSlots, Reason.ServerLoading);
+    private static final Set<Reason> NEVER_CERTAIN = Set.of(Reason.CountingSlots, Reason.ServerLoading);
     private static final int LONGEST_MESSAGE = 4000;
     private static final Pattern AMOUNT = Pattern.compile("(?<![\\w.-])\\d{1,15}(\\.\\d{1,6})?(?![\\d.])");
     private static final double SAME_AMOUNT = 0.1;

@@ -26,7 +26,9 @@ public final class PendingSavesText {
                         ":",
                         save.node().value(),
                         save.holds() ? "holds" : "tried",
-                        save.savesBefore().isPresent() ? Long.toString(save.savesBefore().getAsLong()) : "",
+                        save.savesBefore().isPresent()
+                                ? Long.toString(save.savesBefore().getAsLong())
+                                : "",
                         Integer.toString(save.attempts())))
                 .collect(Collectors.joining(","));
     }
@@ -45,7 +47,8 @@ public final class PendingSavesText {
                 .flatMap(request -> request.progress().get(ProgressRecord.Text.UNSAVED).stream())
                 .flatMap(text -> ENTRY.matcher(text).results())
                 .map(PendingSavesText::entry)
-                .sorted(Comparator.comparingLong((PendingSave save) -> save.savesBefore().orElse(Long.MAX_VALUE))
+                .sorted(Comparator.comparingLong(
+                                (PendingSave save) -> save.savesBefore().orElse(Long.MAX_VALUE))
                         .reversed())
                 .toList());
     }

@@ -98,7 +98,10 @@ final class DemotionPlanner {
                 touched.add(spare.id());
                 yield admitHandover(withSpare(spare), replacement().orElse(spare), touched);
             }
-            case SLOTS -> awaitPause().or(() -> slotsOut().admit(outages.admission(request.scope()))).map(this::explainRefusal);
+            case SLOTS ->
+                awaitPause()
+                        .or(() -> slotsOut().admit(outages.admission(request.scope())))
+                        .map(this::explainRefusal);
             case AWAIT_REPLICA, NONE -> {
                 List<Verdict> verdicts = Decisions.ask(s, s.view(), outages.steps(), outages.touched());
                 Decision own = way == Way.AWAIT_REPLICA

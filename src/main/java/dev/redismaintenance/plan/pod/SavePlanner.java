@@ -28,7 +28,8 @@ public final class SavePlanner {
         this.reason = reason;
         PendingSaves pending = s.slots().unsaved();
         this.due = pending.all().stream()
-                .filter(save -> save.holds() == pending.holds() && s.view().member(save.node()).isPresent())
+                .filter(save -> save.holds() == pending.holds()
+                        && s.view().member(save.node()).isPresent())
                 .toList();
     }
 
@@ -66,8 +67,8 @@ public final class SavePlanner {
         if (ready.isEmpty()) {
             return Optional.empty();
         }
-        return Optional.of(Decisions.act(
-                new Step.SaveKeys(ready.stream().map(Member::id).toList()), reason, saving(ready)));
+        return Optional.of(
+                Decisions.act(new Step.SaveKeys(ready.stream().map(Member::id).toList()), reason, saving(ready)));
     }
 
     private Optional<Decision> refusal() {
@@ -76,7 +77,8 @@ public final class SavePlanner {
                 .flatMap(save -> obstacle(save).stream()
                         .map(why -> Decisions.refuse(
                                 Reason.KeysNotSaved,
-                                "the moved keys are not on the disk of " + member(save).name() + ", " + why)))
+                                "the moved keys are not on the disk of "
+                                        + member(save).name() + ", " + why)))
                 .findFirst();
     }
 

@@ -34,7 +34,9 @@ class PausedOperatorTest {
     }
 
     private static void assertAsksForPause(String message) {
-        assertTrue(message.contains("kubectl annotate it") && message.contains(POD + " " + ManagingOperator.PAUSED), message);
+        assertTrue(
+                message.contains("kubectl annotate it") && message.contains(POD + " " + ManagingOperator.PAUSED),
+                message);
     }
 
     @ParameterizedTest

@@ -68,7 +68,8 @@ class RemovedPodsTest {
 
     private void assertWaitsForReplica(String pod) {
         namespace.seconds(SOON);
-        assertEquals("False WaitingForReplica", namespace.world.ready(namespace.pods.machineOf(pod)), namespace::toString);
+        assertEquals(
+                "False WaitingForReplica", namespace.world.ready(namespace.pods.machineOf(pod)), namespace::toString);
         assertFalse(cache.slotsMoved());
     }
 
@@ -93,13 +94,17 @@ class RemovedPodsTest {
         set.scaleDown();
         set.apply(Template.PLAIN.next(Optional.empty(), false));
 
-        namespace.within(120, "the turn of cache-2", () -> namespace.takeRefusals().containsKey("cache-2"));
+        namespace.within(
+                120, "the turn of cache-2", () -> namespace.takeRefusals().containsKey("cache-2"));
         if (restart) {
             namespace.operators.kill(0);
         }
         namespace.within(30, "cache-2 has no slots", () -> !cache.ownsSlots("cache-2"));
 
-        namespace.within(300, "the update", () -> set.isComplete() && namespace.kubernetes.names().isEmpty());
+        namespace.within(
+                300,
+                "the update",
+                () -> set.isComplete() && namespace.kubernetes.names().isEmpty());
         assertTrue(cache.ownsSlots("cache-2"));
         assertEquals(0, cache.servers.keysWithLostWrites());
     }
@@ -258,7 +263,8 @@ class RemovedPodsTest {
                 () -> cache.servers.primaryOf("cache-4").equals(Optional.of("cache-2")));
         scaleDown("cache-5");
         scaleDown("cache-4");
-        namespace.within(30, "the swap ends", () -> reports.record("cache").change().isEmpty());
+        namespace.within(
+                30, "the swap ends", () -> reports.record("cache").change().isEmpty());
         assertEquals(List.of(), cache.servers.changedSettings("cache-3"));
     }
 }

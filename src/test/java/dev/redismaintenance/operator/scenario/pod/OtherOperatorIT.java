@@ -92,7 +92,9 @@ class OtherOperatorIT {
     void no_slot_moves_beside_valkey_operator_until_the_pod_confirms_its_pause() {
         scene = new Scene("valkey:9.1", spec -> spec.replicasPerPrimary(0));
         var pod = scene.ground.client.pods().inNamespace(scene.ground.namespace).withName("cache-1");
-        pod.patch(PatchContext.of(PatchType.JSON_MERGE), "{\"metadata\": {\"labels\": {\"valkey.io/cluster\": \"cache\"}}}");
+        pod.patch(
+                PatchContext.of(PatchType.JSON_MERGE),
+                "{\"metadata\": {\"labels\": {\"valkey.io/cluster\": \"cache\"}}}");
         scene.maintenances.on("patch", "cache-1");
         scene.maintenances.awaitStalled("patch", Reason.UndoneByOthers);
         scene.assertRestored();
