@@ -264,7 +264,8 @@ final class PodMaintenanceObserver {
         }
         List<Placement> snapshots = records.live()
                 .flatMap(snapshot -> snapshot.placement().stream())
-                .filter(placement -> placement.positions().keySet().stream().anyMatch(view.members()::containsKey))
+                .filter(placement -> placement.positions().keySet().stream()
+                        .anyMatch(id -> view.member(id).isPresent()))
                 .toList();
         return new RemovedNodeFinder(kubernetes, self.namespace(), view, pods.values()).find(snapshots);
     }
