@@ -34,6 +34,8 @@ final class ServerFaultSteps {
                 RedirectedCommands second = client(1);
                 RepeatedWrites writes = new RepeatedWrites(_ -> first.send("INCR", key))) {
             second.send("SET", key, 0);
+            // A large value makes the snapshot of an atomic migration last long enough for increments to arrive.
+            second.send("SETRANGE", key + ":large", 20_000_000, "x");
             writes.awaitMore(10);
             moveAwayAndBack(begin());
             List<Object> expected = List.of(String.valueOf(writes.stop()), "0");

@@ -89,7 +89,9 @@ class MemoryLimitsIT {
     @ParameterizedTest
     @ValueSource(strings = {"redis:8.8", "valkey:9.1"})
     void slots_leave_a_server_without_room_for_a_fork_key_by_key_and_return(String image) {
-        scene = new Scene(image, limited(spec -> spec.replicasPerPrimary(0).spares(1))).withLedger();
+        scene = new Scene(image, limited(spec -> spec.replicasPerPrimary(0).spares(1)))
+                .trustingValkey()
+                .withLedger();
         fill("cache-1", 720);
         scene.maintenances.on("patch", "cache-1");
         scene.maintenances.awaitReady("patch", Reason.InMaintenance);
@@ -151,7 +153,8 @@ class MemoryLimitsIT {
 
     @Test
     void a_valkey_without_replicas_needs_no_room_for_a_backlog() {
-        scene = new Scene("valkey:9.1", spec -> largeBacklog(spec.replicasPerPrimary(0)));
+        scene = new Scene("valkey:9.1", spec -> largeBacklog(spec.replicasPerPrimary(0)))
+                .trustingValkey();
         fill("cache-1", 200);
         scene.cluster.pods().forEach(pod -> limit(pod, "36mb"));
         long keys = scene.cluster.keys();

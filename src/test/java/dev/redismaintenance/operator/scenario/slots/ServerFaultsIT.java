@@ -43,6 +43,8 @@ class ServerFaultsIT {
                 RedirectedCommands second = client(1);
                 RepeatedWrites writes = new RepeatedWrites(_ -> first.send("INCR", key))) {
             second.send("SET", key, 0);
+            // A large value makes the snapshot of an atomic migration last long enough for increments to arrive.
+            second.send("SETRANGE", key + ":large", 20_000_000, "x");
             writes.awaitMore(10);
             begin();
             awaitInMaintenance();
