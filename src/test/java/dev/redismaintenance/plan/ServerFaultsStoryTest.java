@@ -23,9 +23,14 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Tests the planners' precautions against faults of the servers. The maintenance is that of cache-1. */
 class ServerFaultsStoryTest {
     private static final Topology BARE = Topology.of(3, 0, 0);
-    private static final UnaryOperator<NodeReport> FAULTY = report -> Values.withVersion(report, "9.1.2");
-    private static final UnaryOperator<NodeReport> USED_MSETEX = report ->
-            report.with(report.profile().with(report.profile().clients().withMsetex(true)));
+
+    private static NodeReport asFaulty(NodeReport report) {
+        return Values.withVersion(report, "9.1.2");
+    }
+
+    private static NodeReport afterMsetex(NodeReport report) {
+        return report.with(report.profile().with(report.profile().clients().withMsetex(true)));
+    }
 
     private static Situation with(Situation s, UnaryOperator<NodeReport> change, String... pods) {
         Situation changed = s;
@@ -37,7 +42,7 @@ class ServerFaultsStoryTest {
     }
 
     private static Situation faulty(Story story) {
-        return with(story.situation(), FAULTY, "cache-0", "cache-1", "cache-2");
+        return with(story.situation(), ServerFaultsStoryTest::asFaulty, "cache-0", "cache-1", "cache-2");
     }
 
     private static Decision decide(Story story, Situation s) {
@@ -52,31 +57,43 @@ class ServerFaultsStoryTest {
     @Test
     void msetex_on_any_server_refuses_a_migration_before_its_first_step() {
         Story story = Story.of(BARE, "cache-1");
-        assertRefused(Reason.MigrationUnsafe, decide(story, with(faulty(story), USED_MSETEX, "cache-2")));
+        assertRefused(
+                Reason.MigrationUnsafe,
+                decide(story, with(faulty(story), ServerFaultsStoryTest::afterMsetex, "cache-2")));
         assertEquals(Reason.CountingSlots, decide(story, faulty(story)).reason());
     }
 
     @Test
     void msetex_does_not_keep_the_slots_of_a_fixed_server() {
         Story story = Story.of(BARE, "cache-1");
-        Situation s = with(with(story.situation(), FAULTY, "cache-2"), USED_MSETEX, "cache-2");
+        Situation s = with(
+                with(story.situation(), ServerFaultsStoryTest::asFaulty, "cache-2"),
+                ServerFaultsStoryTest::afterMsetex,
+                "cache-2");
         assertEquals(Reason.CountingSlots, decide(story, s).reason());
     }
 
     @Test
     void msetex_that_appears_later_refuses_the_next_move_in_both_directions() {
         Story story = Story.of(BARE, "cache-1").stopsBefore(Step.MoveSlots.class);
-        assertRefused(Reason.MigrationUnsafe, decide(story, with(faulty(story), USED_MSETEX, "cache-1")));
+        assertRefused(
+                Reason.MigrationUnsafe,
+                decide(story, with(faulty(story), ServerFaultsStoryTest::afterMsetex, "cache-1")));
         story.enters().off();
-        assertRefused(Reason.MigrationUnsafe, decide(story, with(faulty(story), USED_MSETEX, "cache-1")));
+        assertRefused(
+                Reason.MigrationUnsafe,
+                decide(story, with(faulty(story), ServerFaultsStoryTest::afterMsetex, "cache-1")));
         story.stopsBefore(Step.MoveSlots.class);
-        assertRefused(Reason.MigrationUnsafe, decide(story, with(faulty(story), USED_MSETEX, "cache-0")));
+        assertRefused(
+                Reason.MigrationUnsafe,
+                decide(story, with(faulty(story), ServerFaultsStoryTest::afterMsetex, "cache-0")));
     }
 
     @Test
     void msetex_does_not_prevent_a_failover() {
         Story story = Story.of(Topology.of(3, 1, 0), "cache-1").stopsBefore(Step.Handover.class);
-        assertInstanceOf(Decision.Act.class, decide(story, with(faulty(story), USED_MSETEX, "cache-1")));
+        assertInstanceOf(
+                Decision.Act.class, decide(story, with(faulty(story), ServerFaultsStoryTest::afterMsetex, "cache-1")));
     }
 
     @ParameterizedTest
@@ -113,7 +130,8 @@ class ServerFaultsStoryTest {
         Story story = Story.of(BARE, "cache-1");
         story.cluster().bigKey("cache-1", 6000, 3000);
         story.stopsBefore(Step.MoveSlots.class);
-        assertRefused(Reason.KeyTooBig, decide(story, with(story.situation(), FAULTY, "cache-0")));
+        assertRefused(
+                Reason.KeyTooBig, decide(story, with(story.situation(), ServerFaultsStoryTest::asFaulty, "cache-0")));
     }
 
     @Test
@@ -121,7 +139,8 @@ class ServerFaultsStoryTest {
         Story story = Story.of(BARE, "cache-1").enters().off();
         story.cluster().bigKey("cache-0", 6000, 3000);
         story.stopsBefore(Step.MoveSlots.class);
-        assertRefused(Reason.KeyTooBig, decide(story, with(story.situation(), FAULTY, "cache-1")));
+        assertRefused(
+                Reason.KeyTooBig, decide(story, with(story.situation(), ServerFaultsStoryTest::asFaulty, "cache-1")));
     }
 
     @Test

@@ -118,7 +118,7 @@ public final class JedisSlotWork implements SlotWork {
         }
     }
 
-    /** A move deletes the {@link #leftOver keys} that the target has in the slots. Where MSETEX can have written them, they are no copies. */
+    /** A move deletes the {@link #leftOver keys} that the target has in the slots. Those that MSETEX has written are no copies. */
     private void requireNoWritesLeftBehind(Order order, NodeReport target) throws ServerException {
         if (!target.needs(Precaution.NO_MOVE_UNDER_MSETEX)) {
             return;

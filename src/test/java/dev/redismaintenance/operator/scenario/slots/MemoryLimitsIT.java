@@ -153,8 +153,7 @@ class MemoryLimitsIT {
 
     @Test
     void a_valkey_without_replicas_needs_no_room_for_a_backlog() {
-        scene = new Scene("valkey:9.1", spec -> largeBacklog(spec.replicasPerPrimary(0)))
-                .trustingValkey();
+        scene = new Scene("valkey:9.1", spec -> largeBacklog(spec.replicasPerPrimary(0))).trustingValkey();
         fill("cache-1", 200);
         scene.cluster.pods().forEach(pod -> limit(pod, "36mb"));
         long keys = scene.cluster.keys();

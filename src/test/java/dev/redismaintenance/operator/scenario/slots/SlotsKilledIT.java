@@ -131,7 +131,8 @@ class SlotsKilledIT {
     }
 
     private void killedInTheMiddle(String image, String victim, Reason when) {
-        try (RedisCluster cluster = cluster(image); RunningOperator operator = RunningOperator.trustingValkey(ground.account(), ground.namespace);
+        try (RedisCluster cluster = cluster(image);
+                RunningOperator operator = RunningOperator.trustingValkey(ground.account(), ground.namespace);
                 Traffic traffic = Traffic.on(cluster).opsPerSecond(500).start()) {
             Placement before = cluster.placement();
             maintenances.on("patch", SOURCE, spec -> spec.setMaxConcurrentMoves(2));
@@ -184,7 +185,8 @@ class SlotsKilledIT {
 
     /** @param back the pod that somebody gives the role back to afterwards; empty where the maintenance does it */
     private void replacedInTheMiddle(String image, BiConsumer<RedisCluster, Traffic> replace, String back) {
-        try (RedisCluster cluster = cluster(image, 1); RunningOperator operator = RunningOperator.trustingValkey(ground.account(), ground.namespace)) {
+        try (RedisCluster cluster = cluster(image, 1);
+                RunningOperator operator = RunningOperator.trustingValkey(ground.account(), ground.namespace)) {
             long keys = cluster.keys();
             Placement before = cluster.placement();
             try (Traffic traffic = Traffic.on(cluster).opsPerSecond(500).start()) {
