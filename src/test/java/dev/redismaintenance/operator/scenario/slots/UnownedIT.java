@@ -145,6 +145,10 @@ class UnownedIT {
                     right.clusterSetSlotImporting(doubtful, cluster.nodeId("cache-1"));
                     right.clusterSetSlotNode(doubtful, cluster.nodeId("cache-0"));
                 }
+                maintenances.awaitStalled("patch", Reason.KeysLeftBehind);
+                try (Jedis wrong = cluster.jedis("cache-1")) {
+                    wrong.flushAll();
+                }
                 maintenances.awaitReady("patch", Reason.InMaintenance);
                 maintenances.delete("patch");
                 maintenances.awaitGone("patch");
