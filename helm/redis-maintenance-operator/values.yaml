@@ -26,8 +26,8 @@ automatic:
     # Whether a webhook holds evictions and rolling updates until the pod serves nothing. It needs `automatic.enabled`, and never sees
     # `kube-system` or the operator's own namespace. A cordon alone then starts nothing.
     enabled: false
-    # Whether the deletion of a primary, and a resize that restarts it, waits for a failover. It waits ten seconds at most, and never
-    # fails because of the operator.
+    # Whether the deletion of a pod, and a change that restarts it in place, waits until the cluster can do without it. If that would
+    # destroy the last copy of a shard, it is refused.
     delayDeletions: true
     # For how many seconds an eviction counts that nobody repeats. After that, the cluster is restored.
     requestSeconds: 360

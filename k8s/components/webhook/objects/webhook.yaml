@@ -53,7 +53,7 @@ webhooks:
           request.dryRun || !(request.userInfo.username.endsWith(':redis-maintenance-operator')
           && authorizer.group('admissionregistration.k8s.io').resource('validatingwebhookconfigurations')
           .name('redis-maintenance-operator-webhook').check('patch').allowed())
-  # It only delays, and always fails open: programs that delete pods do not expect an error.
+  # It always fails open, so that pods can be deleted while the operator is down.
   - name: deletions.redis-maintenance.dev
     admissionReviewVersions: [v1]
     sideEffects: NoneOnDryRun
@@ -65,19 +65,20 @@ webhooks:
       service: { name: redis-maintenance-operator-webhook, namespace: redis-maintenance, port: 443 }
     rules:
       - { apiGroups: [""], apiVersions: [v1], operations: [DELETE], resources: [pods], scope: Namespaced }
-      - { apiGroups: [""], apiVersions: [v1], operations: [UPDATE], resources: [pods/resize], scope: Namespaced }
+      - { apiGroups: [""], apiVersions: [v1], operations: [UPDATE], resources: [pods, pods/resize], scope: Namespaced }
     namespaceSelector:
       matchExpressions:
         - { key: kubernetes.io/metadata.name, operator: NotIn, values: [kube-system, redis-maintenance] }
     matchConditions:
       # The StatefulSet controller has the first webhook. The other controllers remove pods whose namespace, owner or worker is gone.
-      # The deletion of a collection has no name. Its pods share one time limit, which the delays could exceed.
-      - name: redis-maintenance.dev/graceful-deletion-or-restarting-resize
+      - name: redis-maintenance.dev/graceful-deletion-or-restart
         expression: >-
-          !request.dryRun && has(request.name) && (request.operation == 'DELETE'
+          !request.dryRun && (request.operation == 'DELETE'
           ? !has(request.options.gracePeriodSeconds) || request.options.gracePeriodSeconds != 0
           || oldObject.spec.terminationGracePeriodSeconds == 0
-          : object.spec.containers.exists(c, has(c.resizePolicy) && c.resizePolicy.exists(p, p.restartPolicy == 'RestartContainer')))
+          : has(request.subResource) && request.subResource == 'resize'
+          ? object.spec.containers.exists(c, has(c.resizePolicy) && c.resizePolicy.exists(p, p.restartPolicy == 'RestartContainer'))
+          : object.spec.containers.map(c, c.image) != oldObject.spec.containers.map(c, c.image))
           && !request.userInfo.username.startsWith('system:node:') && !request.userInfo.username.matches(
           '^system:serviceaccount:kube-system:((statefulset|namespace)-controller|(generic|pod)-garbage-collector)$')
           && !(request.userInfo.username.endsWith(':redis-maintenance-operator')

@@ -42,6 +42,9 @@ public interface Machines {
     /** Returns whether a volume of the pod can be reached from this Kubernetes Node, and from no other. */
     boolean hasVolumeOn(String namespace, PodFacts pod, String machine) throws KubernetesException;
 
+    /** Returns why the next pod with this PersistentVolumeClaim may not find its files, as a clause. */
+    Optional<String> whyClaimLosesFiles(String namespace, String claim) throws KubernetesException;
+
     /** Could this pod run on another Kubernetes Node? What cannot be told, such as free memory there, counts as possible. */
     ReschedulingVerdict elsewhere(String namespace, String pod) throws KubernetesException;
 

@@ -19,7 +19,7 @@ import java.util.Set;
  *     to another worker
  * @param unjoined the empty servers that run outside the cluster, while the cluster lacks a copy of the pod's shard
  * @param copy the facts that decide whether copying the shard is needed and worthwhile before the pod's eviction
- * @param deletion present for a deletion, a resize or a scale-down, which waits only for a failover
+ * @param deletion present for a deletion, a resize or a scale-down, for which no data is copied
  * @param stalled whether the maintenance was stalled at its last reconciliation
  */
 public record AutomaticRequest(

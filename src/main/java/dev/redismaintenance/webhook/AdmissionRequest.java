@@ -17,9 +17,9 @@ import java.util.function.Predicate;
  * deletion contains the whole pod.
  *
  * @param fields the values by their JSON pointers
- * @param restarted the containers that a resize restarts
+ * @param pod the pod of an update, or of a deletion that does not come from the StatefulSet controller
  */
-record AdmissionRequest(Map<String, String> fields, Set<String> restarted) {
+record AdmissionRequest(Map<String, String> fields, Optional<PodReview> pod) {
     static final String API_VERSION = "admission.k8s.io/v1";
 
     private static final String STATEFULSET_CONTROLLER = "system:serviceaccount:kube-system:statefulset-controller";
@@ -32,6 +32,10 @@ record AdmissionRequest(Map<String, String> fields, Set<String> restarted) {
             "system:serviceaccount:kube-system:namespace-controller",
             "system:serviceaccount:kube-system:generic-garbage-collector",
             "system:serviceaccount:kube-system:pod-garbage-collector");
+
+    /** The scheduler and the taint controller. Under other names, they are known by a condition of the pod. */
+    private static final Set<String> PREEMPTORS =
+            Set.of("system:kube-scheduler", "system:serviceaccount:kube-system:node-controller");
 
     private static final JsonFactory JSON = new JsonFactory();
     private static final String VERSION = "/apiVersion";
@@ -48,6 +52,7 @@ record AdmissionRequest(Map<String, String> fields, Set<String> restarted) {
     private static final String EVICTION_DRY_RUN = "/request/object/deleteOptions/dryRun/0";
 
     private static final String EVICTED_UID = "/request/object/deleteOptions/preconditions/uid";
+    private static final String DELETED_NAME = "/request/oldObject/metadata/name";
     private static final String DELETED_UID = "/request/oldObject/metadata/uid";
     private static final String GRACE_PERIOD = "/request/options/gracePeriodSeconds";
     private static final String USUAL_GRACE_PERIOD = "/request/oldObject/spec/terminationGracePeriodSeconds";
@@ -66,6 +71,7 @@ record AdmissionRequest(Map<String, String> fields, Set<String> restarted) {
             DRY_RUN,
             EVICTION_DRY_RUN,
             EVICTED_UID,
+            DELETED_NAME,
             DELETED_UID,
             GRACE_PERIOD,
             USUAL_GRACE_PERIOD,
@@ -83,9 +89,9 @@ record AdmissionRequest(Map<String, String> fields, Set<String> restarted) {
                 }
             }
         }
+        boolean needsPod = !"CREATE".equals(fields.get(OPERATION)) && !STATEFULSET_CONTROLLER.equals(fields.get(USER));
         AdmissionRequest request = new AdmissionRequest(
-                Map.copyOf(fields),
-                "resize".equals(fields.get(SUBRESOURCE)) ? ResizeReader.restartedContainers(body) : Set.of());
+                Map.copyOf(fields), needsPod ? Optional.of(PodReview.parse(body)) : Optional.empty());
         if (!request.text(VERSION).equals(API_VERSION) || request.uid().isEmpty()) {
             throw new IOException("apiVersion or request.uid is wrong or missing");
         }
@@ -101,21 +107,29 @@ record AdmissionRequest(Map<String, String> fields, Set<String> restarted) {
         return needed -> needed.startsWith(prefix);
     }
 
+    /** The API server sends one review for each pod of a deleted collection, and gives these requests no name. */
+    boolean isOfCollection() {
+        return text(NAME).isEmpty();
+    }
+
+    private String podName() {
+        return text(isOfCollection() ? DELETED_NAME : NAME);
+    }
+
     String uid() {
         return text(UID);
     }
 
     /**
-     * Returns how the request would stop a pod (eviction, deletion or resize), or empty if the webhook always allows it
+     * Returns how the request would stop a pod (eviction, deletion or restart in place), or empty if the webhook always allows it
      * at once. The ValidatingWebhookConfiguration already filters out deletions without a grace period, deletions by
      * kubelets, and the operator's own pods. These filters are repeated here in case somebody edits the configuration.
-     * The deletion of a collection is allowed too, because it names no pod.
      */
     Optional<Disruption> disruption(String ownNamespace) {
-        boolean pod = text(GROUP).isEmpty()
+        boolean ofPod = text(GROUP).isEmpty()
                 && text(RESOURCE).equals("pods")
-                && !text(NAME).isEmpty();
-        if (!pod || text(NAMESPACE).equals(ownNamespace) || text(NAMESPACE).equals("kube-system")) {
+                && !podName().isEmpty();
+        if (!ofPod || text(NAMESPACE).equals(ownNamespace) || text(NAMESPACE).equals("kube-system")) {
             return Optional.empty();
         }
         boolean operator = text(USER).startsWith("system:serviceaccount:" + ownNamespace + ":");
@@ -130,7 +144,8 @@ record AdmissionRequest(Map<String, String> fields, Set<String> restarted) {
             return Optional.of(of(Disruption.Kind.DELETION, DELETED_UID));
         }
         return Optional.of(of(Disruption.Kind.RESIZE, DELETED_UID))
-                .filter(resize -> is("UPDATE", "resize") && !restarted.isEmpty());
+                .filter(update -> (is("UPDATE", "resize") || is("UPDATE", ""))
+                        && !update.restarted().isEmpty());
     }
 
     /**
@@ -150,7 +165,11 @@ record AdmissionRequest(Map<String, String> fields, Set<String> restarted) {
         boolean dryRun = text(DRY_RUN).equals("true") || fields.containsKey(EVICTION_DRY_RUN);
         Optional<String> podUid = Optional.of(text(uidField)).filter(value -> !value.isEmpty());
         boolean drainable = text(DELETED_DRAINABLE).equals("true");
-        return new Disruption(text(NAMESPACE), text(NAME), podUid, kind, dryRun, drainable, restarted);
+        Set<String> restarted = pod.map(PodReview::restartedContainers).orElse(Set.of());
+        boolean preempts = kind == Disruption.Kind.DELETION
+                && (PREEMPTORS.contains(text(USER))
+                        || pod.filter(PodReview::isPreempted).isPresent());
+        return new Disruption(text(NAMESPACE), podName(), podUid, kind, dryRun, drainable, restarted, preempts);
     }
 
     private String text(String pointer) {

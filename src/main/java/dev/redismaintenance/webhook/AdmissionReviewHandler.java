@@ -41,25 +41,34 @@ final class AdmissionReviewHandler {
                     WebhookHttpResponse.error(Outcome.Malformed, HttpURLConnection.HTTP_BAD_REQUEST, message));
         }
         return request.disruption(ownNamespace)
-                .map(disruption -> judge(request.uid(), disruption, patience(disruption, timeout)))
+                .map(disruption -> judge(request, disruption, patience(disruption, timeout)))
                 .orElseGet(() -> CompletableFuture.completedFuture(
                         WebhookHttpResponse.review(request.uid(), AdmissionResponse.allowed())));
     }
 
     /**
-     * Returns how long the webhook can take to decide. If the answer could be a refusal, the limit is half of the API
-     * server's timeout, because a refusal that arrives too late lets the pod stop. A deletion or a resize is only
-     * delayed and never refused, so it gets all of the timeout but {@link #NETWORK_TIME}.
+     * Returns how long the webhook can take to decide. That is half of the API server's timeout, because a refusal that
+     * arrives too late lets the pod stop. A deletion or a resize gets all of the timeout but {@link #NETWORK_TIME}, so
+     * that its failover fits into one call.
      */
     private static Duration patience(Disruption disruption, Duration timeout) {
         Duration half = timeout.dividedBy(2);
-        return disruption.kind().isOnlyDelayed() ? Collections.max(List.of(half, timeout.minus(NETWORK_TIME))) : half;
+        return disruption.kind().waitsInCall() ? Collections.max(List.of(half, timeout.minus(NETWORK_TIME))) : half;
     }
 
-    private CompletableFuture<WebhookHttpResponse> judge(String uid, Disruption disruption, Duration patience) {
+    /** A repetition would begin with the first pod of the collection again, and delete its successor. */
+    private static AdmissionResponse withoutRepetition(AdmissionResponse response) {
+        return response.refusal()
+                .<AdmissionResponse>map(message -> new AdmissionResponse.Refused(message, false))
+                .orElse(response);
+    }
+
+    private CompletableFuture<WebhookHttpResponse> judge(
+            AdmissionRequest request, Disruption disruption, Duration patience) {
         return CompletableFuture.completedFuture(disruption)
                 .thenCompose(asked -> policy.answer(asked, patience))
-                .thenApply(response -> WebhookHttpResponse.review(uid, response))
+                .thenApply(response -> request.isOfCollection() ? withoutRepetition(response) : response)
+                .thenApply(response -> WebhookHttpResponse.review(request.uid(), response))
                 .exceptionally(e -> {
                     String pod = disruption.namespace() + "/" + disruption.pod();
                     LOG.error("the webhook cannot judge the request for pod {}, so the failure policy decides", pod, e);

@@ -115,6 +115,8 @@ final class MemoryNode {
         config.put(Setting.HZ, "10");
         config.put(Setting.MAXMEMORY_POLICY, "noeviction");
         config.put(Setting.SLOT_STATS, "no");
+        config.put(Setting.DIR, "/data");
+        config.put(Setting.SHUTDOWN_ON_SIGTERM, "save");
         settings.putAll(config);
         this.claim = claimed();
     }

@@ -157,6 +157,10 @@ public final class Pods {
         hostPaths.add(pod);
     }
 
+    public boolean isOnHostPath(String claim) {
+        return hostPaths.stream().anyMatch(pod -> volumes(pod).contains(claim));
+    }
+
     private List<String> volumes(String pod) {
         return emptyDirs.contains(pod) ? List.of() : List.of("data-" + pod);
     }

@@ -83,4 +83,62 @@ class DelayedRequestsTest {
         assertEquals(Disruption.Kind.RESIZE, asked.get(0).kind());
         assertEquals(Set.of("server"), asked.get(0).restarted());
     }
+
+    @ParameterizedTest
+    @CsvSource({"'', 1", "'\"memory\":\"1Gi\"', 0"})
+    void a_new_limit_of_the_pod_restarts_a_container_without_a_limit_of_its_own(String ownLimit, int calls) {
+        String pod = """
+                {"spec":{"resources":{"limits":{"memory":"%s"}},"containers":[{"name":"server","resources":{"limits":{%s}},
+                "resizePolicy":[{"resourceName":"memory","restartPolicy":"RestartContainer"}]}]}}""";
+
+        answer(Reviews.resize("cache", "cache-0", pod.formatted("2Gi", ownLimit), pod.formatted("3Gi", ownLimit)));
+
+        assertEquals(calls, asked.size());
+    }
+
+    @Test
+    void an_update_of_a_pod_reaches_the_policy_only_with_a_new_image() {
+        String pod = "{\"spec\":{\"containers\":[{\"name\":\"server\",\"image\":\"%s\"}]}}";
+
+        answer(Reviews.update("cache", "cache-0", pod.formatted("valkey:9.1"), pod.formatted("valkey:9.1")));
+        assertEquals(List.of(), asked);
+
+        answer(Reviews.update("cache", "cache-0", pod.formatted("valkey:9.1"), pod.formatted("valkey:9.2")));
+        assertEquals(Set.of("server"), asked.getFirst().restarted());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "alice, EvictionByEvictionAPI, false",
+        "system:kube-scheduler, EvictionByEvictionAPI, true",
+        "system:serviceaccount:kube-system:node-controller, EvictionByEvictionAPI, true",
+        "system:serviceaccount:batch:second-scheduler, PreemptionByScheduler, true",
+        "system:kube-controller-manager, DeletionByTaintManager, true"
+    })
+    void a_preemption_is_known_by_its_sender_or_by_the_condition_of_the_pod(String user, String reason, boolean is) {
+        String pod = """
+                {"status":{"conditions":[{"type":"DisruptionTarget","status":"True","reason":"%s"}]}}""";
+
+        answer(Reviews.deletion("cache", "cache-0", user, pod.formatted(reason)));
+
+        assertEquals(is, asked.getFirst().preempts());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"cache-0, true", "'', false"})
+    void a_client_is_asked_to_repeat_the_deletion_of_a_pod_but_not_that_of_a_collection(String name, boolean repeats) {
+        AdmissionReviewHandler reviewer = new AdmissionReviewHandler(
+                (request, time) ->
+                        CompletableFuture.completedFuture(new AdmissionResponse.Refused(request.pod(), true)),
+                "home");
+        String review = Reviews.deletion("cache", name, "alice", "{\"metadata\":{\"name\":\"cache-0\"}}");
+
+        String answer = reviewer.answer(review.getBytes(StandardCharsets.UTF_8), Duration.ofSeconds(9))
+                .join()
+                .json();
+
+        JsonObject status = new JsonObject(answer).getJsonObject("response").getJsonObject("status");
+        assertEquals("cache-0", status.getString("message"));
+        assertEquals(repeats, status.containsKey("details"));
+    }
 }

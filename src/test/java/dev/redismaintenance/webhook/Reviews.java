@@ -35,6 +35,11 @@ public final class Reviews {
                 before);
     }
 
+    /** Returns the review of an update of the pod itself. */
+    public static String update(String namespace, String pod, String before, String after) {
+        return review(namespace, pod, "kubernetes-admin", "\"operation\":\"UPDATE\"", after, before);
+    }
+
     private static String review(
             String namespace, String pod, String user, String operation, String object, String oldObject) {
         return """

@@ -168,7 +168,7 @@ class WebhookIT {
     }
 
     @Test
-    void the_deletion_of_a_running_server_reaches_the_policy_and_passes_while_the_operator_is_down() {
+    void the_deletion_and_a_new_image_of_a_running_server_reach_the_policy_and_pass_while_the_operator_is_down() {
         install("Fail");
         Webhook webhook = installed.start(disruption -> {
             asked.add(disruption);
@@ -181,12 +181,31 @@ class WebhookIT {
         pods.withName("web-0").delete();
         pods.withName("cache-1").withGracePeriod(0).delete();
         pods.withName("cache-2").dryRun().delete();
+        pods.withName("cache-2")
+                .edit(pod -> pod.edit()
+                        .editMetadata()
+                        .addToLabels("team", "a")
+                        .endMetadata()
+                        .build());
         assertEquals(List.of(), asked);
 
+        pods.withName("cache-2")
+                .edit(pod -> pod.edit()
+                        .editSpec()
+                        .editFirstContainer()
+                        .withImage("valkey/valkey:9.2")
+                        .endContainer()
+                        .endSpec()
+                        .build());
         pods.withName("cache-2").delete();
         assertEquals(
-                List.of("cache-2 DELETION"),
+                List.of("cache-2 RESIZE", "cache-2 DELETION"),
                 asked.stream().map(one -> one.pod() + " " + one.kind()).toList());
+
+        asked.clear();
+        running("cache-4", "valkey/valkey:9.1");
+        pods.withField("metadata.name", "cache-4").delete();
+        assertEquals(List.of("cache-4"), asked.stream().map(Disruption::pod).toList());
 
         installed.stop(webhook);
         pods.withName("cache-3").delete();

@@ -59,6 +59,10 @@ public final class Setting {
     public static final String MAX_CLIENTS = "maxclients";
     public static final String KEYSPACE_EVENTS = "notify-keyspace-events";
     public static final String APPEND_ONLY = "appendonly";
+    /** The directory of a server's files. */
+    public static final String DIR = "dir";
+    /** With {@code save} or {@code nosave}, whether a server saves at its end does not depend on its save points. */
+    public static final String SHUTDOWN_ON_SIGTERM = "shutdown-on-sigterm";
     public static final String APPEND_FSYNC = "appendfsync";
     /** The number of databases in cluster mode; Valkey 9. */
     public static final String CLUSTER_DATABASES = "cluster-databases";
@@ -92,7 +96,7 @@ public final class Setting {
                     FAILOVER_TIMEOUT, TLS_REPLICATION, TLS_CLUSTER, TLS_CERTIFICATE_USER),
             ANNOUNCE_CLIENT_IPS, CLIENT_LIMITS, NOTICED,
             List.of(MAX_CLIENTS, KEYSPACE_EVENTS, APPEND_ONLY, APPEND_FSYNC, CLUSTER_DATABASES, OUTPUT_BUFFER_LIMIT, PRIMARY_USER),
-            List.of(REPLICA_PRIORITY, VALIDITY_FACTOR))
+            List.of(REPLICA_PRIORITY, VALIDITY_FACTOR, DIR, SHUTDOWN_ON_SIGTERM))
             .flatMap(List::stream).distinct().toList();
 
     private Setting() {

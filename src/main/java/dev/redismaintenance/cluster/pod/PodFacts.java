@@ -92,6 +92,16 @@ public record PodFacts(String name, String uid, Optional<String> ip, Optional<St
         return !running || (reach.started().isEmpty() && !ready);
     }
 
+    /** Returns whether its server has crashed, or cannot start. A pod that is only starting or stopping has not crashed. */
+    public boolean hasCrashed() {
+        return !terminating && (reach.standstill().isPresent() || (running && reach.started().isEmpty()));
+    }
+
+    public PodFacts asTerminating() {
+        return new PodFacts(name, uid, ip, kubernetesNode, zone, nodeClosed, running, ready, true, volumes, mark, memoryLimit,
+                connection, inService, reach, revision, sideCars, leave);
+    }
+
     public boolean closed() {
         return mark.filter(m -> !m.open()).isPresent();
     }

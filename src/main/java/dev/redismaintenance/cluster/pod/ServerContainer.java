@@ -1,5 +1,6 @@
 package dev.redismaintenance.cluster.pod;
 
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -8,7 +9,8 @@ import java.util.Optional;
  * @param name the name of the container; empty if the pod's spec does not show which container runs the server
  * @param awaitsPeers whether the container starts its server only when the DNS names of all other pods resolve
  * @param mayHaveData whether the container's files may hold data of the server, as far as the status of the pod tells
- * @param writesVolume whether the container can write to a volume of any kind, including an emptyDir
+ * @param mounts the volumes to which the container can write
+ * @param resizePending whether the kubelet has yet to carry out a resize that may restart the container
  */
 public record ServerContainer(
         String namespace,
@@ -16,10 +18,16 @@ public record ServerContainer(
         TlsFiles tls,
         boolean awaitsPeers,
         boolean mayHaveData,
-        boolean writesVolume) {
+        List<VolumeMount> mounts,
+        boolean resizePending) {
     public static final ServerContainer UNKNOWN = new ServerContainer("", Optional.empty(), TlsFiles.NONE, false);
 
     public ServerContainer(String namespace, Optional<String> name, TlsFiles tls, boolean awaitsPeers) {
-        this(namespace, name, tls, awaitsPeers, false, false);
+        this(namespace, name, tls, awaitsPeers, false, List.of(), false);
+    }
+
+    /** Returns whether the container can write to a volume of any kind, including an emptyDir. */
+    public boolean writesVolume() {
+        return !mounts.isEmpty();
     }
 }

@@ -21,15 +21,14 @@ public record StopRequest(Kind kind, Instant at) {
         Update,
         /** A deletion by anybody but the StatefulSet controller. */
         Deletion,
-        /** A resize in place that restarts the server. */
+        /** A resize or a change of the image that restarts the server in place. */
         Resize,
         /** A scale-down of the StatefulSet removes the pod permanently. */
         ScaleDown;
 
         /**
-         * Returns whether the request is handled like a pod deletion: it can be delayed only for seconds, which is
-         * enough for a failover but not for a slot migration. The webhook itself creates the NodeMaintenance for such a
-         * request.
+         * Returns whether the request is handled like a pod deletion: the operator may fail over for it, but copies no
+         * data. The webhook itself creates the NodeMaintenance for such a request.
          */
         public boolean isDeletion() {
             return this == Deletion || this == Resize || this == ScaleDown;

@@ -253,6 +253,16 @@ class Fabric8Machines implements Machines {
         return ApiCalls.get("statefulsets", client.apps().statefulSets().inNamespace(namespace).withName(name));
     }
 
+    @Override
+    public Optional<String> whyClaimLosesFiles(String namespace, String claim) throws KubernetesException {
+        if (ApiCalls.get("persistentvolumeclaims", client.persistentVolumeClaims().inNamespace(namespace).withName(claim))
+                .filter(found -> !found.isMarkedForDeletion()).isEmpty()) {
+            return Optional.of("its volume claim is being deleted");
+        }
+        return volume(namespace, claim).map(PersistentVolume::getSpec).filter(spec -> spec.getHostPath() != null && spec.getNodeAffinity() == null)
+                .map(spec -> "its hostPath volume does not follow it to another worker");
+    }
+
     private Optional<PersistentVolume> volume(String namespace, String claim) throws KubernetesException {
         Optional<String> name = ApiCalls.get("persistentvolumeclaims",
                         client.persistentVolumeClaims().inNamespace(namespace).withName(claim))

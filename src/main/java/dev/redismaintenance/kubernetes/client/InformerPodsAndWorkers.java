@@ -146,7 +146,7 @@ public record InformerPodsAndWorkers(Informers informers, Set<String> removalTai
                 .get(namespace, pod)
                 .flatMap(found -> statefulSet(namespace, found))
                 .filter(set -> !set.keeps(pod) && !set.deleted())
-                .map(set -> new ScaleDown(set.replicas() == 0, set.deletesClaims()));
+                .map(set -> new ScaleDown(set.replicas() == 0));
     }
 
     @Override

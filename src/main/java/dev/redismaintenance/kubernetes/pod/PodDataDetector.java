@@ -1,12 +1,13 @@
 package dev.redismaintenance.kubernetes.pod;
 
+import dev.redismaintenance.cluster.pod.VolumeMount;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerState;
 import io.fabric8.kubernetes.api.model.ContainerStateTerminated;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaimVolumeSource;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Volume;
-import io.fabric8.kubernetes.api.model.VolumeMount;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -55,11 +56,19 @@ record PodDataDetector(Pod pod, List<Container> servers, List<ContainerStatus> s
                 || (served && writable().findAny().isPresent());
     }
 
-    static boolean writesVolume(Pod pod, List<Container> servers) {
+    /** Returns where these containers can write to a volume. */
+    static List<VolumeMount> mounts(Pod pod, List<Container> servers) {
         return new PodDataDetector(pod, servers, List.of(), false)
                 .writable()
-                .findAny()
-                .isPresent();
+                .flatMap(volume -> servers.stream()
+                        .flatMap(container -> container.getVolumeMounts().stream())
+                        .filter(mount -> mount.getName().equals(volume.getName()))
+                        .map(mount -> new VolumeMount(
+                                mount.getMountPath(),
+                                !endsWithPod(volume) && volume.getHostPath() == null,
+                                Optional.ofNullable(volume.getPersistentVolumeClaim())
+                                        .map(PersistentVolumeClaimVolumeSource::getClaimName))))
+                .toList();
     }
 
     boolean outlastsPod() {
@@ -127,7 +136,7 @@ record PodDataDetector(Pod pod, List<Container> servers, List<ContainerStatus> s
         Set<String> mounted = servers.stream()
                 .flatMap(container -> container.getVolumeMounts().stream())
                 .filter(mount -> !Boolean.TRUE.equals(mount.getReadOnly()))
-                .map(VolumeMount::getName)
+                .map(mount -> mount.getName())
                 .collect(Collectors.toSet());
         return pod.getSpec().getVolumes().stream()
                 .filter(volume -> mounted.contains(volume.getName()))

@@ -5,6 +5,7 @@ import dev.redismaintenance.cluster.pod.TlsFiles;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.PodStatus;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -53,8 +54,23 @@ final class ServerContainerReader {
                         .orElse(TlsFiles.NONE),
                 server.flatMap(one -> ListeningReader.variable(one, PEERS)).isPresent(),
                 status.mayHaveData(),
-                PodDataDetector.writesVolume(
-                        pod, server.map(List::of).orElse(pod.getSpec().getContainers())));
+                PodDataDetector.mounts(
+                        pod, server.map(List::of).orElse(pod.getSpec().getContainers())),
+                isResizePending(pod));
+    }
+
+    /**
+     * The kubelet repeats a deferred resize until the worker has room, but never an infeasible one. Before Kubernetes
+     * 1.33, it reports that in {@code status.resize}.
+     */
+    private static boolean isResizePending(Pod pod) {
+        PodStatus status = Objects.requireNonNullElseGet(pod.getStatus(), PodStatus::new);
+        return "Deferred".equals(status.getResize())
+                || status.getConditions().stream()
+                        .filter(condition -> "True".equals(condition.getStatus()))
+                        .anyMatch(condition -> "PodResizeInProgress".equals(condition.getType())
+                                || ("PodResizePending".equals(condition.getType())
+                                        && "Deferred".equals(condition.getReason())));
     }
 
     /** Returns the container of the Redis server, or empty if the spec does not show which container that is. */

@@ -18,7 +18,6 @@ import java.util.Optional;
  * @param passwords the Secret keys from which the present pod template may take the Redis password
  * @param recreates whether an update stops all pods at once (strategy Recreate)
  * @param deleted whether the StatefulSet is being deleted
- * @param deletesClaims whether a scale-down deletes the volume claims of the pods that it removes
  * @param changesPods whether the controller still has to replace or remove pods to reach the present spec
  * @param placement the value of the {@link PlacementAnnotation} on the StatefulSet, or else in its pod template
  */
@@ -33,7 +32,6 @@ public record StatefulSetFacts(
         List<PasswordSource> passwords,
         boolean recreates,
         boolean deleted,
-        boolean deletesClaims,
         boolean changesPods,
         Optional<String> placement) {
     public static StatefulSetFacts of(StatefulSet set) {
@@ -54,9 +52,6 @@ public record StatefulSetFacts(
                         .orElse(List.of()),
                 UpdatePlanReader.recreates(set),
                 set.getMetadata().getDeletionTimestamp() != null,
-                spec.map(StatefulSetSpec::getPersistentVolumeClaimRetentionPolicy)
-                        .filter(policy -> "Delete".equals(policy.getWhenScaled()))
-                        .isPresent(),
                 changesPods(set),
                 PlacementAnnotation.value(set.getMetadata())
                         .or(() -> spec.map(StatefulSetSpec::getTemplate)

@@ -15,8 +15,8 @@ public sealed interface AdmissionResponse {
     /**
      * The request is refused.
      *
-     * @param retry whether the client is asked to repeat the request by itself, because the pod will be released within
-     *     seconds
+     * @param retry whether the client is asked to repeat the request by itself, because the pod will be released
+     *     soon
      */
     record Refused(String message, boolean retry) implements AdmissionResponse {}
 
@@ -35,6 +35,15 @@ public sealed interface AdmissionResponse {
      */
     static AdmissionResponse waits(String pod, String cause, boolean retry) {
         return new Refused("pod " + pod + " waits because " + cause, retry);
+    }
+
+    /**
+     * Returns a refusal that a repetition would not change.
+     *
+     * @param cause a clause that follows "because" in the message
+     */
+    static AdmissionResponse refuses(String pod, String cause) {
+        return new Refused("pod " + pod + " must not stop, because " + cause, false);
     }
 
     /** Returns why the pod has to stay for now, or empty if it may go. */

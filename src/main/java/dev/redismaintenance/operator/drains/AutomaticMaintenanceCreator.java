@@ -54,7 +54,7 @@ record AutomaticMaintenanceCreator(Kubernetes kubernetes, String namespace) {
             case Eviction -> "pod " + pod.name() + " is to be evicted";
             case Update -> controller + " updates pod " + pod.name();
             case Deletion -> "pod " + pod.name() + " is to be deleted";
-            case Resize -> "a resize restarts the server of pod " + pod.name();
+            case Resize -> "a resize or a new image restarts the server of pod " + pod.name();
             case ScaleDown -> controller + " scales pod " + pod.name() + " away";
         };
     }

@@ -2,6 +2,7 @@ package dev.redismaintenance.operator.drains;
 
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.pod.StopRequest;
+import dev.redismaintenance.cluster.pod.UpdatePlan;
 import dev.redismaintenance.cluster.view.Placement;
 import dev.redismaintenance.operator.memory.ClusterMemory;
 import dev.redismaintenance.operator.memory.DrainMemory;
@@ -150,6 +151,11 @@ record AutomaticMaintenanceProgress(
     boolean hasLostPod(MaintenanceRequest m) {
         return Set.of(Pods.SCALED_AWAY, Pods.DELETED).contains(where(m))
                 || ofPods(m).stream().anyMatch(own -> where(own) == Pods.SCALED_AWAY);
+    }
+
+    /** Returns whether the pod is gone, and no StatefulSet has to recreate it. Another controller may never do so. */
+    boolean hasNoSuccessor(MaintenanceRequest m) {
+        return awaitsOnly(m, lacksStatefulSet.or(pod -> UpdatePlan.ordinal(pod).isEmpty()));
     }
 
     private List<MaintenanceRequest> ofPods(MaintenanceRequest m) {

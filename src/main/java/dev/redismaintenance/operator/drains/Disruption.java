@@ -10,7 +10,8 @@ import java.util.Set;
  * @param dryRun whether the request or its delete options ask for a dry run
  * @param drainable whether the pod object in the request has the {@code drainable} label. The request for an eviction
  *     contains no pod object
- * @param restarted the containers that a resize restarts
+ * @param restarted the containers that an update of the pod restarts
+ * @param preempts whether a scheduler or a taint deletes the pod. Such a deletion waits only for a limited time
  */
 public record Disruption(
         String namespace,
@@ -19,7 +20,8 @@ public record Disruption(
         Kind kind,
         boolean dryRun,
         boolean drainable,
-        Set<String> restarted) {
+        Set<String> restarted,
+        boolean preempts) {
 
     /** How the pod is to be stopped. */
     public enum Kind {
@@ -30,14 +32,11 @@ public record Disruption(
         CONTROLLER_DELETION,
         /** Anybody else deletes the pod. */
         DELETION,
-        /** A resize in place restarts a container. */
+        /** A resize or a change of the image restarts a container in place. */
         RESIZE;
 
-        /**
-         * Returns whether the webhook only delays this kind of request, and always allows it in the end. Programs that
-         * delete pods do not expect a refusal.
-         */
-        public boolean isOnlyDelayed() {
+        /** Returns whether the sender may not repeat a refused request, so that the webhook keeps its call open. */
+        public boolean waitsInCall() {
             return this == DELETION || this == RESIZE;
         }
     }
@@ -48,6 +47,6 @@ public record Disruption(
 
     public Disruption(
             String namespace, String pod, Optional<String> uid, Kind kind, boolean dryRun, boolean drainable) {
-        this(namespace, pod, uid, kind, dryRun, drainable, Set.of());
+        this(namespace, pod, uid, kind, dryRun, drainable, Set.of(), false);
     }
 }

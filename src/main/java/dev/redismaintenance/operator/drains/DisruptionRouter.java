@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
  * Passes each request of the webhook to the policy for its kind.
  *
  * @param holds answers evictions and updates, which wait for as long as it takes
- * @param delays answers deletions, resizes and scale-downs, which wait only for a failover
+ * @param delays answers deletions, resizes and scale-downs, for which the operator copies no data
  */
 public record DisruptionRouter(ProtectedPods pods, DisruptionPolicy holds, DisruptionPolicy delays)
         implements DisruptionPolicy {
@@ -17,6 +17,6 @@ public record DisruptionRouter(ProtectedPods pods, DisruptionPolicy holds, Disru
     public CompletableFuture<AdmissionResponse> answer(Disruption disruption, Duration patience) {
         boolean scaleDown = disruption.kind() == Disruption.Kind.CONTROLLER_DELETION
                 && pods.scaleDown(disruption.namespace(), disruption.pod()).isPresent();
-        return (scaleDown || disruption.kind().isOnlyDelayed() ? delays : holds).answer(disruption, patience);
+        return (scaleDown || disruption.kind().waitsInCall() ? delays : holds).answer(disruption, patience);
     }
 }

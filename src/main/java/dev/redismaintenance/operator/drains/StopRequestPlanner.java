@@ -103,21 +103,24 @@ final class StopRequestPlanner {
     }
 
     /**
-     * Plans the end of a maintenance that was created only to fail over before a deletion, a resize or a scale-down.
+     * Plans the end of a maintenance that was created for a deletion, a resize or a scale-down.
      * The result is empty while that maintenance is still needed. It is planned separately from drains and updates,
      * because it does not queue behind them, and does not serve them.
      */
     private List<DrainAction> endOfDeletion(MaintenanceRequest m) {
         PendingDeletion.Phase phase = m.deletion().orElseThrow().phase(running.podOf(m), requests.now());
         boolean continues = phase == PendingDeletion.Phase.WAITING
-                || (phase == PendingDeletion.Phase.STOPPED && running.hasBegun(m));
+                || (phase != PendingDeletion.Phase.EXPIRED && running.hasBegun(m));
         DrainPlanner.Leaving pod =
                 new DrainPlanner.Leaving(m.target(), "", true, Duration.ZERO, false, DrainPlanner.NEVER, false);
         String lapsed = phase == PendingDeletion.Phase.EXPIRED
                 ? "the pod was not stopped within " + DeletionRequest.LIFETIME.toSeconds() + " seconds"
                 : "the pod has stopped without a handover";
-        return DrainPlanner.next(
-                continues ? List.of(pod) : List.of(), List.of(running.of(m, lapsed)), Set.of(), Duration.ZERO);
+        DrainPlanner.Running state = running.of(m, lapsed);
+        if (state.away().compareTo(DrainPlanner.AWAY) >= 0 && running.hasNoSuccessor(m)) {
+            return List.of(new DrainAction.EndWithoutRestore(m.name(), "no pod has replaced the deleted one"));
+        }
+        return DrainPlanner.next(continues ? List.of(pod) : List.of(), List.of(state), Set.of(), Duration.ZERO);
     }
 
     private void noteRequests() {
@@ -254,7 +257,7 @@ final class StopRequestPlanner {
                 resources.stream().collect(Collectors.toMap(m -> m.getMetadata().getName(), m -> m));
         Map<String, String> causes = new HashMap<>();
         List<PodFacts> crashed =
-                requests.pods().stream().filter(StopRequestPlanner::hasCrashed).toList();
+                requests.pods().stream().filter(PodFacts::hasCrashed).toList();
         for (Asked one : held().stream().filter(asked::contains).toList()) {
             boolean serverDown = crashed.stream().anyMatch(pod -> ofOneCluster(pod, one.pod()));
             Optional<String> cause = maintenanceOf(one)
@@ -271,13 +274,6 @@ final class StopRequestPlanner {
             cause.ifPresent(text -> causes.put(one.pod().name(), text));
         }
         return causes;
-    }
-
-    /** A pod that is only starting or stopping has not crashed. */
-    private static boolean hasCrashed(PodFacts pod) {
-        return !pod.terminating()
-                && (pod.reach().standstill().isPresent()
-                        || (pod.running() && pod.reach().started().isEmpty()));
     }
 
     /**

@@ -3,7 +3,6 @@ package dev.redismaintenance.operator.observe;
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.pod.PodFacts;
-import dev.redismaintenance.cluster.pod.StopRequest;
 import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.cluster.view.ViewBuilder;
@@ -22,7 +21,6 @@ import dev.redismaintenance.plan.replica.ShardCopies;
 import dev.redismaintenance.server.ServerException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -58,7 +56,8 @@ record AbsentServerObserver(Kubernetes kubernetes, MaintenanceRequest self, Memb
      */
     private static final Duration ELECTION_TIME = Duration.ofSeconds(15);
 
-    Situation addTo(Situation s, ServerAbsenceTimers absences, Instant now) throws KubernetesException {
+    Situation addTo(Situation s, ServerAbsenceTimers absences, Optional<PendingDeletion> deletion, Instant now)
+            throws KubernetesException {
         if (!self.automatic()) {
             return s;
         }
@@ -99,7 +98,7 @@ record AbsentServerObserver(Kubernetes kubernetes, MaintenanceRequest self, Memb
                 moving(s, overdue),
                 unjoined,
                 new EvictionConstraintsReader(kubernetes, self).of(s, forced),
-                deletion(s, now),
+                deletion,
                 self.effective().stage() == MaintenanceStage.STALLED);
         Permissions rights = s.rights();
         return new Situation(
@@ -115,39 +114,6 @@ record AbsentServerObserver(Kubernetes kubernetes, MaintenanceRequest self, Memb
                 s.slots(),
                 s.recorded(),
                 s.remembered());
-    }
-
-    private Optional<PendingDeletion> deletion(Situation s, Instant now) throws KubernetesException {
-        if (self.deletion().isEmpty()) {
-            return Optional.empty();
-        }
-        boolean scaleDown = self.requestedBy().equals(Optional.of(StopRequest.Kind.ScaleDown));
-        return Optional.of(new PendingDeletion(
-                self.deletion().get().phase(s.pod(), now), scaleDown ? scaledAway(s.view()) : Set.of()));
-    }
-
-    /**
-     * Returns the nodes whose pods a scale-down removes. A node without a known pod is matched by its address, because
-     * an observation of a single shard knows only the addresses of the other shards' nodes.
-     */
-    private Set<NodeId> scaledAway(ClusterView view) throws KubernetesException {
-        List<PodFacts> removed = new ArrayList<>();
-        for (PodFacts pod : kubernetes.pods(self.namespace())) {
-            Optional<String> set = pod.reach().statefulSet();
-            if (set.isPresent()
-                    && kubernetes
-                            .updateOf(self.namespace(), set.get())
-                            .filter(plan -> plan.removes(pod))
-                            .isPresent()) {
-                removed.add(pod);
-            }
-        }
-        return ids(
-                view,
-                m -> removed.stream()
-                        .anyMatch(pod -> m.pod().isPresent()
-                                ? m.name().equals(pod.name())
-                                : pod.at(m.address().host())));
     }
 
     /**

@@ -193,9 +193,19 @@ public final class MaintenanceOrder {
         return own.automatic()
                 && m.automatic()
                 && !isPostponed(m)
+                && !awaitsDeferredResize(m)
                 && !(records.isAway(m) && (own.isUpdate() || serves))
                 && !stuck
                 && (!m.wants() || isAwaited(m));
+    }
+
+    /** The kubelet may defer a resize for days, and a drain may be what makes room for it. */
+    private boolean awaitsDeferredResize(MaintenanceRequest m) {
+        PodFacts pod = pods.get(m.pod());
+        return pod != null
+                && pod.closed()
+                && pod.reach().container().resizePending()
+                && m.deletion().filter(request -> request.means(pod)).isPresent();
     }
 
     /**

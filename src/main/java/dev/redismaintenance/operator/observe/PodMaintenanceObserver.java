@@ -134,7 +134,7 @@ final class PodMaintenanceObserver {
                 .or(() -> pod.filter(p -> ReadFailureDiagnosis.needsWitnesses(self, p, members, chosen))
                         .flatMap(p -> UnreachablePodMatcher.nodeOf(p, shared.view(), members.probes())));
         ClusterObservation cluster = shared.including(self, podName, node, memory, now);
-        ClusterView view = cluster.view();
+        ClusterView view = deletions().withStoppingPods(cluster.view());
         boolean begun = choice.recorded().filter(Recorded::thisActivation).isPresent();
         TargetNode subject = new TargetNode(
                 pod.map(p -> withAnnouncedName(p, choice)),
@@ -218,13 +218,18 @@ final class PodMaintenanceObserver {
         ServerAbsenceTimers absences = sources.purpose() == Purpose.PREVIEW
                 ? new ServerAbsenceTimers(FOR_LONG)
                 : cluster.memory().absences();
-        Situation s = new AbsentServerObserver(kubernetes, self, members, forced).addTo(withAway, absences, now);
+        Situation s = new AbsentServerObserver(kubernetes, self, members, forced)
+                .addTo(withAway, absences, deletions().of(withAway), now);
         if (confirms) {
             return s;
         }
         Situation listed = new DryRunClientReader(sources.servers(), memory.listedClients(), self, now)
                 .addTo(AwaitedPauseFinder.addTo(s, kubernetes, self), cluster.endpoints());
         return UsersAndModulesInUse.addTo(listed, sources.servers(), cluster.endpoints(), preflight);
+    }
+
+    private PendingDeletionObserver deletions() {
+        return new PendingDeletionObserver(kubernetes, self, all, records, pods, now);
     }
 
     private OtherOperations otherOperations(ClusterObservation cluster, List<Snapshot> others)
@@ -374,7 +379,8 @@ final class PodMaintenanceObserver {
         }
         // The operator need not hold a pod that is no member of a Redis cluster. So if somebody wants to stop the pod,
         // check for that case, whichever maintenance is reading the pod.
-        Optional<PodFacts> asked = pod.filter(p -> p.leave().request().isPresent());
+        Optional<PodFacts> asked = pod.filter(
+                p -> p.leave().request().isPresent() || self.deletion().isPresent());
         if (!members.leadsOn()
                 && asked.filter(p -> p.reach().ignored() && PodClassifier.isSingle(p, pods.values().stream()))
                         .isPresent()) {

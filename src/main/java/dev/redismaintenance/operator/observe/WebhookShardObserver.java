@@ -7,6 +7,7 @@ import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.operator.memory.ServerAnswerCache;
 import dev.redismaintenance.operator.resource.MaintenanceRequest;
+import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Situation;
 import java.time.Clock;
 import java.time.Instant;
@@ -38,12 +39,21 @@ public record WebhookShardObserver(
         PodReleaseObserver survey = surveys.get();
         Observer.Round round = survey.observer()
                 .begin(all, clock.instant(), new ServerAnswerCache(new TimeLimitedReader(questions, clock, deadline)));
-        Situation seen = survey.look(asked, pod.name(), round).situation();
+        Situation seen = withCause(survey.look(asked, pod.name(), round));
         boolean same = seen.pod()
                 .filter(cached -> cached.uid().equals(pod.uid())
                         && cached.reach().started().equals(pod.reach().started()))
                 .isPresent();
         return same ? Optional.of(withFreshPods(asked.namespace(), seen, pod)) : Optional.empty();
+    }
+
+    /** With unusable connection settings, no server was asked. That is then why the pod's server cannot be read. */
+    private static Situation withCause(Observation seen) {
+        Situation s = seen.situation();
+        return seen.blocked()
+                .filter(cause -> cause.reason() == Reason.ConnectionSettingsInvalid)
+                .map(cause -> s.with(s.subject().with(cause)))
+                .orElse(s);
     }
 
     /**
@@ -62,7 +72,7 @@ public record WebhookShardObserver(
             view = fresh.filter(pod ->
                                     pod.uid().equals(member.pod().orElseThrow().uid()))
                             .isPresent()
-                    ? view.with(member.id(), cached -> fresh.get())
+                    ? view.with(member.id(), cached -> cached.terminating() ? cached : fresh.get())
                     : view.without(member.id());
         }
         return s.with(view).with(s.subject().in(Optional.of(own)));

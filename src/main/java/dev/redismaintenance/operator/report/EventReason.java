@@ -61,10 +61,10 @@ public enum EventReason {
             + "a step was undone twice. The message has the cause and the fix."),
     AnnotationMissing(Type.Warning, "The StatefulSet was recreated without the annotation. It stays protected until that says true or "
             + "false."),
-    StoppedWithoutHandover(Type.Warning, "A protected primary or last copy has stopped without a handover: it was deleted or scaled "
-            + "away while no replica could take over, it has crashed, its worker has failed, or the webhook did not answer."),
+    StoppedWithoutHandover(Type.Warning, "A protected primary or last copy has stopped without a handover: it was preempted, or "
+            + "deleted while only its volume had a copy, it has crashed, its worker has failed, or the webhook did not answer."),
     UpdateHeld(Type.Normal, "The webhook has held a rolling update for about a minute or longer. The message says what it waits for."),
-    ScaleDownHeld(Type.Warning, "A scale-down would destroy the last copy of a shard. The message has the command that moves its slots."),
+    ScaleDownHeld(Type.Warning, "The cluster needs a pod that a scale-down would remove. The message has the next step."),
     MissingPermission(Type.Warning, "The operator lacks a permission that it needs to start, to write the status, or to uncordon a "
             + "worker. The message has the verb and the resource. Other missing permissions are a reason of Ready."),
     ApiServerRefuses(Type.Warning, "The API server refuses a write that no status can report: the finalizer, the uncordoning of a "

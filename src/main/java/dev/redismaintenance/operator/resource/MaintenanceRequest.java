@@ -62,7 +62,7 @@ public record MaintenanceRequest(
      * @param turn the position of the pod in the order in which the pods of its worker go into maintenance
      * @param deadline whether the program that removes the worker waits only for minutes
      * @param podUid the UID of a single pod that was asked to stop, which distinguishes that pod from its replacement
-     * @param deletion present for a deletion, a resize or a scale-down, which waits only for a failover
+     * @param deletion present for a deletion, a resize or a scale-down, for which no data is copied
      */
     public record Origin(
             boolean automatic,
@@ -151,7 +151,7 @@ public record MaintenanceRequest(
                         AutomaticMaintenance.podUid(m),
                         AutomaticMaintenance.requestedBy(m)
                                 .filter(StopRequest.Kind::isDeletion)
-                                .map(kind -> DeletionRequest.read(m)),
+                                .map(kind -> DeletionRequest.read(kind, m)),
                         OverrideRequest.of(m)),
                 owner,
                 new State(
@@ -178,20 +178,27 @@ public record MaintenanceRequest(
     }
 
     /** Returns the request that a deletion, a resize or a scale-down of the pod would make. */
-    public static MaintenanceRequest deletionOf(String namespace, PodFacts pod, StopRequest.Kind kind, Instant now) {
+    public static MaintenanceRequest deletionOf(String namespace, PodFacts pod, DeletionRequest asked) {
         NodeMaintenanceSpec spec = new NodeMaintenanceSpec();
         spec.setPodName(pod.name());
         Origin origin = new Origin(
                 true,
-                Optional.of(kind),
+                Optional.of(asked.kind()),
                 MaintenanceScope.MOVE,
                 0,
                 false,
                 Optional.of(pod.uid()),
-                Optional.of(DeletionRequest.of(pod, now)),
+                Optional.of(asked),
                 Overrides.NONE);
         return new MaintenanceRequest(
-                namespace, pod.name(), pod.uid(), TimeText.of(now), spec, origin, Optional.empty(), State.UNSAVED);
+                namespace,
+                pod.name(),
+                pod.uid(),
+                TimeText.of(asked.at()),
+                spec,
+                origin,
+                Optional.empty(),
+                State.UNSAVED);
     }
 
     /**

@@ -251,7 +251,7 @@ public enum DeletionCost {
         if (s.mark().filter(mark -> !mark.open()).isPresent()) {
             boolean empty = node.report().filter(r -> r.keys() == 0).isPresent();
             boolean leftBehind = KeysLeftBehind.againstRelease(s.view(), node).isPresent();
-            return !movesSlots(s.view(), node.id()) && !leftBehind && (empty || areShardsServed(s)) ? COPY : UNKNOWN;
+            return !s.view().movesSlots(node.id()) && !leftBehind && (empty || areShardsServed(s)) ? COPY : UNKNOWN;
         }
         boolean empty = node.report().filter(r -> r.keys() == 0).isPresent();
         if (!empty
@@ -261,10 +261,6 @@ public enum DeletionCost {
             return UNKNOWN;
         }
         return s.begun() ? COPY : NOTHING;
-    }
-
-    static boolean movesSlots(ClusterView view, NodeId node) {
-        return view.movesSlots(node);
     }
 
     private static boolean serves(Member primary) {

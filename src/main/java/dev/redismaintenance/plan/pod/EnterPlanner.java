@@ -84,8 +84,7 @@ public final class EnterPlanner {
         EnterPlanner planner = new EnterPlanner(situation, request);
         Optional<DeletionPlanner> deletion = DeletionPlanner.of(situation).filter(pending -> !pending.isOver());
         if (deletion.isPresent()) {
-            return deletion.get().obstacle(request.podName()).or(planner::find).or(planner::snapshot)
-                    .orElseGet(() -> deletion.get().next(request.podName()));
+            return deletion.get().next(request.podName(), () -> planner.findRecord().or(planner::snapshot));
         }
         Decision next = Stream.<Supplier<Optional<Decision>>>of(
                         planner::find, planner::admit, planner::snapshot, planner::close, planner::unreadable, planner::stopMoves,
@@ -97,6 +96,10 @@ public final class EnterPlanner {
     }
 
     private Optional<Decision> find() {
+        return findRecord().or(this::findServer);
+    }
+
+    private Optional<Decision> findRecord() {
         if (s.recorded().isPresent() && s.node().isPresent() && !s.recorded().get().placement().node().equals(s.node().get())
                 && !(request.overwriteSnapshot() && !s.begun())) {
             return Optional.of(s.begun()
@@ -119,6 +122,13 @@ public final class EnterPlanner {
             return unrecorded.map(m -> Decisions.refuse(Reason.SnapshotMissing, "pod " + request.podName()
                     + " is in maintenance, but its snapshot " + m.snapshot()
                     + " no longer exists. Restore it from a backup, or set overwriteSnapshot: true to record the present state"));
+        }
+        return Optional.empty();
+    }
+
+    private Optional<Decision> findServer() {
+        if (s.begun()) {
+            return Optional.empty();
         }
         if (s.trouble().isPresent()) {
             return DownNodeRules.admit(s, s.trouble().get());

@@ -127,7 +127,8 @@ public final class Candidates {
     public String whyNone() {
         List<Member> replicas = view.replicasOf(primary.id());
         return replicas.isEmpty() ? primary.name() + " has no replica"
-                : replicas.stream().map(m -> m.name() + " " + unfit(m).orElse("is eligible")).collect(Collectors.joining("; "));
+                : replicas.stream().map(m -> m.name() + " " + (m.reachable() ? unfit(m).orElse("is eligible") : "does not answer"))
+                        .collect(Collectors.joining("; "));
     }
 
     private Optional<String> unfit(Member m) {
@@ -162,11 +163,15 @@ public final class Candidates {
     /** Fails the shard over if the gates pass, or waits until the replica is ready for it. */
     public static Decision handOver(Situation s, Member from, Member to, UnavailableNodes away, NodeId touched, Reason reason,
             String message) {
+        return prepare(s, from, to).orElseGet(() -> Decisions.gated(s, s.view().afterHandover(from.id(), to.id()), away, Set.of(touched),
+                        new Step.Handover(from.id(), to.id()), reason, message + TakeoverNotes.remarks(from, to)));
+    }
+
+    /** Returns the step or the wait that comes before a failover. A restarted replica would send its clients to its old address. */
+    public static Optional<Decision> prepare(Situation s, Member from, Member to) {
         return OutdatedNodeAddresses.correct(s, to)
                 .or(() -> notReady(s.view(), from, to).map(why -> BrokenReplicationLink.await(s.view(), to, from, why)))
-                .or(() -> Membership.correctAddress(s, to))
-                .orElseGet(() -> Decisions.gated(s, s.view().afterHandover(from.id(), to.id()), away, Set.of(touched),
-                        new Step.Handover(from.id(), to.id()), reason, message + TakeoverNotes.remarks(from, to)));
+                .or(() -> Membership.correctAddress(s, to));
     }
 
     /**

@@ -4,74 +4,227 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.redismaintenance.memory.Call;
+import dev.redismaintenance.memory.Flavour;
+import dev.redismaintenance.memory.Timing;
+import dev.redismaintenance.memory.Topology;
 import dev.redismaintenance.operator.drains.AdmissionResponse;
 import dev.redismaintenance.operator.drains.Disruption;
 import dev.redismaintenance.operator.resource.DeletionRequest;
+import dev.redismaintenance.operator.simulation.world.Activity;
 import dev.redismaintenance.operator.simulation.world.DelayedCall;
+import dev.redismaintenance.operator.simulation.world.Disturbances;
 import dev.redismaintenance.operator.simulation.world.SimulatedNamespace;
 import dev.redismaintenance.operator.simulation.world.SimulatedStatefulSets;
 import dev.redismaintenance.operator.simulation.world.WatchedCluster;
+import dev.redismaintenance.server.ServerException;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A deletion or a resize of a primary waits for a failover. The primary {@code cache-0} has the replica {@code cache-3}. */
+/**
+ * A deletion or a resize gets the release decision of an eviction. The primary {@code cache-0} has the replica
+ * {@code cache-3}.
+ */
 class DeletionsTest {
-    private final SimulatedNamespace namespace = new SimulatedNamespace(SimulatedNamespace.pairs(0, 1, 1, 2, 2, 0));
-    private final WatchedCluster cluster = namespace.cluster("cache");
-    private final SimulatedStatefulSets workloads = new SimulatedStatefulSets(namespace);
+
+    private static final Disruption.Kind DELETION = Disruption.Kind.DELETION;
+
+    private SimulatedNamespace namespace;
+    private WatchedCluster cluster;
+    private SimulatedStatefulSets workloads;
 
     DeletionsTest() {
+        start(SimulatedNamespace.pairs(0, 1, 1, 2, 2, 0), Flavour.VALKEY_9, Timing.PROMPT);
+    }
+
+    private void start(Topology topology, Flavour flavour, Timing timing) {
+        namespace = new SimulatedNamespace(List.of(topology), flavour, timing);
+        cluster = namespace.cluster("cache");
+        cluster.servers.replaceLostPrimaries();
+        workloads = new SimulatedStatefulSets(namespace);
         workloads.add(cluster, SimulatedStatefulSets.Template.PLAIN);
         namespace.seconds(2);
     }
 
-    private DelayedCall call(String pod, Disruption.Kind kind) {
-        DelayedCall call = new DelayedCall(namespace, pod, kind);
+    private void withoutReplicas() {
+        start(Topology.of(3, 0, 0), Flavour.VALKEY_9, Timing.PROMPT);
+    }
+
+    private void volumes(boolean exist) {
+        if (!exist) {
+            cluster.pods().forEach(namespace.pods::withoutVolume);
+        }
+    }
+
+    private DelayedCall finish(DelayedCall call) {
         while (!call.act()) {
             namespace.second();
         }
         return call;
     }
 
+    private DelayedCall call(String pod, Disruption.Kind kind) {
+        return finish(new DelayedCall(namespace, pod, kind));
+    }
+
+    private void assertReleased(String pod, DelayedCall call) {
+        assertEquals(AdmissionResponse.allowed(), call.response(), namespace::toString);
+        assertFalse(call.hasFailed());
+        assertFalse(cluster.ownsSlots(pod));
+    }
+
+    /** The simulation fails the test if the cluster still needs the pod. */
+    private DelayedCall delete(String pod) {
+        DelayedCall call = call(pod, DELETION);
+        assertReleased(pod, call);
+        namespace.delete(pod);
+        return call;
+    }
+
+    private String refusal(String pod) {
+        DelayedCall call = call(pod, DELETION);
+        assertEquals(1, call.calls(), "the client was told to repeat its request");
+        String refusal = call.response().refusal().orElseThrow();
+        assertFalse(refusal.contains("--force"), refusal);
+        return refusal;
+    }
+
     private void awaitRestore() {
         namespace.within(
-                120, "the maintenance ends", () -> namespace.kubernetes.names().isEmpty());
-        assertTrue(cluster.ownsSlots("cache-0"));
-        assertTrue(cluster.servers.inSync("cache-3"));
+                300, "the maintenances end", () -> namespace.kubernetes.names().isEmpty());
+        assertEquals(List.of(), namespace.kubernetes.snapshotNames());
+        cluster.topology.shards().forEach(shard -> {
+            assertTrue(cluster.ownsSlots(shard.get(0)), cluster.servers::placement);
+            shard.stream().skip(1).forEach(replica -> assertTrue(cluster.servers.inSync(replica), replica));
+        });
         assertEquals(0, cluster.servers.keysWithLostWrites());
         assertFalse(cluster.slotsMoved());
     }
 
     @ParameterizedTest
+    @CsvSource({"cache-0, false", "cache-0, true", "cache-3, false", "cache-3, true"})
+    void a_deleted_member_passes_in_its_first_call_and_its_successor_gets_its_role(String pod, boolean volume) {
+        volumes(volume);
+
+        assertEquals(1, delete(pod).calls());
+
+        awaitRestore();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"cache-0, cache-3, false", "cache-3, cache-0, false", "cache-0, cache-3, true", "cache-3, cache-0, true"
+    })
+    void the_second_pod_of_a_shard_waits_until_the_first_is_in_sync_again(String first, String second, boolean volume) {
+        volumes(volume);
+        namespace.pods.scheduler().startsIn(first, 20);
+
+        delete(first);
+
+        assertTrue(delete(second).calls() > 1);
+        awaitRestore();
+    }
+
+    @Test
+    void a_primary_waits_for_the_copy_of_a_replica_whose_pod_is_ready_already() {
+        start(SimulatedNamespace.pairs(0, 1, 1, 2, 2, 0), Flavour.VALKEY_9, new Timing(0, 1, 40, 4, 10));
+        volumes(false);
+        delete("cache-3");
+        namespace.within(
+                30,
+                "the copy",
+                () -> cluster.servers.primaryOf("cache-3").isPresent() && cluster.servers.up("cache-3"));
+
+        assertTrue(delete("cache-0").calls() > 1);
+
+        awaitRestore();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"VALKEY_9, false", "VALKEY_9, true", "REDIS_7, false", "REDIS_7, true"})
+    void the_deletion_of_all_pods_in_turn_restarts_them_without_a_loss(Flavour flavour, boolean volume) {
+        start(SimulatedNamespace.pairs(0, 1, 1, 2, 2, 0), flavour, Timing.SLOW);
+        volumes(volume);
+
+        cluster.pods().forEach(this::delete);
+
+        awaitRestore();
+    }
+
+    @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void a_deleted_primary_hands_over_and_gets_its_role_back_with_or_without_a_volume(boolean volume) {
-        if (!volume) {
-            namespace.pods.withoutVolume("cache-0");
+    void the_deletion_of_all_pods_at_once_never_stops_both_copies_of_a_shard(boolean volume) {
+        volumes(volume);
+        namespace.operators.replicas(2);
+        for (String pod : cluster.pods()) {
+            DelayedCall call = new DelayedCall(namespace, pod, DELETION);
+            // The API server deletes the pod two seconds after the answer, so its cached state shows nothing meanwhile.
+            namespace.start(call.then(Activity.pause(2)).then(Activity.once(() -> {
+                assertReleased(pod, call);
+                namespace.delete(pod);
+            })));
         }
 
-        assertTrue(call("cache-0", Disruption.Kind.DELETION).hasHandedOver());
-        namespace.delete("cache-0");
+        namespace.within(100, "the deletions", () -> cluster.pods().stream().allMatch(namespace::wasEvicted));
 
         awaitRestore();
     }
 
     @Test
+    void a_restarted_replica_learns_its_new_address_before_it_takes_over() {
+        namespace.delete("cache-3");
+        namespace.seconds(15);
+
+        delete("cache-0");
+
+        List<String> commands =
+                cluster.servers.changes().stream().map(Call::what).toList();
+        assertEquals(List.of("meet", "failover"), commands.stream().distinct().toList());
+    }
+
+    @Test
     void a_resized_primary_hands_over_and_gets_its_role_back_after_its_restart() {
-        assertTrue(call("cache-0", Disruption.Kind.RESIZE).hasHandedOver());
+        assertReleased("cache-0", call("cache-0", Disruption.Kind.RESIZE));
         namespace.seconds(20);
         assertFalse(cluster.ownsSlots("cache-0"));
-
         workloads.restart("cache-0");
 
         awaitRestore();
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_pod_stays_a_replica_until_its_deferred_resize_is_carried_out_or_taken_back(boolean carriedOut) {
+        assertReleased("cache-0", call("cache-0", Disruption.Kind.RESIZE));
+        workloads.deferResize("cache-0", true);
+        namespace.seconds(200);
+        assertFalse(cluster.ownsSlots("cache-0"));
+
+        workloads.deferResize("cache-0", false);
+        if (carriedOut) {
+            workloads.restart("cache-0");
+        }
+
+        awaitRestore();
+    }
+
+    @Test
+    void a_deferred_resize_keeps_no_eviction_of_another_shard_waiting() {
+        assertReleased("cache-0", call("cache-0", Disruption.Kind.RESIZE));
+        workloads.deferResize("cache-0", true);
+        namespace.seconds(70);
+
+        namespace.within(30, "the eviction", () -> namespace.stop("cache-2", Disruption.Kind.EVICTION));
+
+        assertFalse(cluster.ownsSlots("cache-0"));
+    }
+
     @Test
     void a_primary_that_was_not_stopped_after_all_gets_its_role_back() {
-        assertTrue(call("cache-0", Disruption.Kind.DELETION).hasHandedOver());
+        assertReleased("cache-0", call("cache-0", DELETION));
         namespace.seconds((int) DeletionRequest.LIFETIME.toSeconds() - DelayedCall.PATIENCE);
         assertFalse(cluster.ownsSlots("cache-0"));
 
@@ -79,24 +232,186 @@ class DeletionsTest {
     }
 
     @Test
-    void a_replica_passes_at_once_and_starts_nothing() {
-        DelayedCall call = call("cache-3", Disruption.Kind.DELETION);
+    void a_last_copy_without_a_volume_is_refused_until_a_person_labels_it() {
+        withoutReplicas();
+        volumes(false);
 
-        assertEquals(0, call.waited());
-        assertEquals(AdmissionResponse.allowed(), call.response());
+        String refusal = refusal("cache-0");
+
+        assertTrue(refusal.contains("Evict the pod") && refusal.contains("drainable=true"), refusal);
         assertEquals(List.of(), namespace.kubernetes.names());
+        namespace.pods.label("cache-0", true);
+        assertEquals(0, call("cache-0", DELETION).waited());
+        assertEquals(AdmissionResponse.allowed(), call("cache-0", DELETION).response());
     }
 
     @Test
-    void a_primary_without_a_replica_in_sync_passes_at_once_with_a_warning() {
+    void last_copies_on_volumes_pass_with_a_warning_one_after_the_other() {
+        withoutReplicas();
+        namespace.checkWith(() -> {});
+        namespace.pods.scheduler().gracePeriod(1);
+        cluster.pods().forEach(pod -> namespace.pods.scheduler().startsIn(pod, 20));
+
+        for (String pod : cluster.pods()) {
+            assertTrue(call(pod, DELETION).warning().orElseThrow().contains("last copy"));
+            namespace.delete(pod);
+        }
+
+        awaitRestore();
+        assertTrue(cluster.servers.agreed());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"dir, /tmp", "dir, /data2", "shutdown-on-sigterm, default"})
+    void a_volume_does_not_count_unless_the_server_saves_its_keys_there(String setting, String value) {
+        withoutReplicas();
+        cluster.servers.configure("cache-0", setting, value);
+
+        assertTrue(refusal("cache-0").contains("Evict the pod"));
+    }
+
+    @Test
+    void a_host_path_does_not_count_because_the_successor_may_start_on_another_worker() {
+        withoutReplicas();
+        namespace.pods.onHostPath("cache-0");
+
+        assertTrue(refusal("cache-0").contains("hostPath"));
+    }
+
+    @Test
+    void a_volume_does_not_count_for_keys_in_slots_that_the_node_does_not_own() {
+        start(Topology.of(3, 0, 1), Flavour.VALKEY_9, Timing.PROMPT);
+        cluster.servers.personWrites("cache-3", 1);
+
+        assertTrue(refusal("cache-3").contains("slots that it does not own"));
+    }
+
+    @Test
+    void a_volume_does_not_count_after_a_failed_save() {
+        withoutReplicas();
+        cluster.servers.failSave("cache-0");
+
+        assertTrue(refusal("cache-0").contains("failed to save"));
+    }
+
+    @Test
+    void a_volume_whose_claim_is_being_deleted_counts_only_for_a_resize() {
+        withoutReplicas();
+        namespace.kubernetes.deleteClaim("data-cache-0");
+
+        assertTrue(refusal("cache-0").contains("claim is being deleted"));
+        assertTrue(call("cache-0", Disruption.Kind.RESIZE).warning().isPresent());
+    }
+
+    @Test
+    void a_primary_whose_replica_cannot_replicate_is_refused_without_a_volume() {
+        volumes(false);
         cluster.servers.cutLink("cache-3", true);
         namespace.seconds(2);
 
-        DelayedCall call = call("cache-0", Disruption.Kind.DELETION);
+        assertTrue(refusal("cache-0").contains("no replica can take over"));
+    }
 
-        assertEquals(0, call.waited());
-        assertTrue(call.warning().orElseThrow().contains("no replica that stays is in sync"));
-        assertEquals(List.of(), namespace.kubernetes.names());
+    @Test
+    void a_primary_whose_replica_crashes_passes_with_a_warning_if_it_has_a_volume() {
+        workloads.crash("cache-3", SimulatedStatefulSets.Crash.CONTAINER_ENDS);
+        namespace.seconds(10);
+
+        assertTrue(call("cache-0", DELETION).warning().orElseThrow().contains("without a handover"));
+    }
+
+    @Test
+    void a_primary_whose_failover_is_forbidden_is_refused_without_a_volume() {
+        volumes(false);
+        cluster.servers.deny("cache-3", "cluster|failover");
+
+        assertTrue(refusal("cache-0").contains("Evict the pod"));
+        assertTrue(cluster.ownsSlots("cache-0"));
+    }
+
+    @Test
+    void a_replica_waits_for_its_election_after_its_primary_has_crashed() {
+        volumes(false);
+        workloads.crash("cache-0", SimulatedStatefulSets.Crash.CONTAINER_RESTARTS);
+
+        assertTrue(call("cache-3", DELETION).response().refusal().isPresent());
+        assertTrue(cluster.ownsSlots("cache-3"));
+    }
+
+    @Test
+    void a_server_that_cannot_be_read_passes_only_if_it_is_known_as_a_replica() {
+        List.of("cache-0", "cache-4")
+                .forEach(pod -> cluster.servers.trouble(pod, ServerException.Kind.AuthenticationFailed, "WRONGPASS"));
+
+        assertTrue(refusal("cache-0").contains("cannot read its server"));
+        assertEquals(Optional.empty(), call("cache-4", DELETION).response().refusal());
+    }
+
+    @Test
+    void a_primary_that_only_the_operator_cannot_reach_is_held() {
+        cluster.servers.trouble("cache-0", ServerException.Kind.Unreachable, "no answer");
+
+        assertTrue(call("cache-0", DELETION).isRepeated());
+    }
+
+    @Test
+    void a_crashing_replica_passes_in_its_first_call_and_its_empty_successor_joins_its_shard() {
+        workloads.crash("cache-3", SimulatedStatefulSets.Crash.CONTAINER_ENDS);
+        namespace.seconds(10);
+        namespace.pods.withoutVolume("cache-3");
+
+        assertEquals(1, delete("cache-3").calls());
+        workloads.repair("cache-3");
+
+        awaitRestore();
+    }
+
+    @Test
+    void a_last_copy_whose_server_is_down_passes_in_its_first_call() {
+        withoutReplicas();
+        workloads.crash("cache-0", SimulatedStatefulSets.Crash.CONTAINER_ENDS);
+
+        DelayedCall call = call("cache-0", DELETION);
+
+        assertEquals(1, call.calls());
+        assertTrue(call.warning().orElseThrow().contains("down or hangs"));
+    }
+
+    @Test
+    void a_preemption_of_a_last_copy_waits_a_minute_and_passes_before_its_client_gives_up() {
+        withoutReplicas();
+        volumes(false);
+        DelayedCall call = DelayedCall.preemption(namespace, "cache-0");
+        namespace.start(call);
+        namespace.seconds(4 * DelayedCall.PATIENCE);
+        namespace.operators.down(true);
+        namespace.operators.down(false);
+
+        namespace.within(60, "the answer", () -> call.warning().isPresent());
+
+        assertTrue(call.waited() >= DeletionRequest.LONGEST_PREEMPTION.toSeconds(), () -> call.waited() + " s");
+        assertTrue(call.warning().orElseThrow().contains("cannot wait any longer"));
+    }
+
+    @Test
+    void a_primary_waits_while_a_person_holds_the_lease_and_hands_over_afterwards() {
+        namespace.start(new Disturbances(namespace).blockMaintenances(30));
+        namespace.second();
+
+        assertTrue(delete("cache-0").waited() > 25);
+
+        awaitRestore();
+    }
+
+    @Test
+    void a_replica_passes_with_a_warning_while_a_person_holds_the_lease() {
+        namespace.start(new Disturbances(namespace).blockMaintenances(30));
+        namespace.second();
+
+        DelayedCall call = call("cache-3", DELETION);
+
+        assertEquals(1, call.calls());
+        assertTrue(call.warning().orElseThrow().contains("could not record"));
     }
 
     @Test
@@ -104,71 +419,62 @@ class DeletionsTest {
         List.of("cache-1", "cache-4").forEach(pod -> workloads.crash(pod, SimulatedStatefulSets.Crash.CONTAINER_ENDS));
         namespace.seconds(20);
 
-        assertTrue(call("cache-0", Disruption.Kind.DELETION).hasHandedOver());
+        assertReleased("cache-0", call("cache-0", DELETION));
     }
 
     @Test
     void a_primary_hands_over_to_a_replica_whose_own_maintenance_has_just_begun() {
         namespace.kubernetes.apply("repair", "cache-3", spec -> spec.setEvictHaReplica(false));
-        DelayedCall call = new DelayedCall(namespace, "cache-0", Disruption.Kind.DELETION);
+        DelayedCall call = new DelayedCall(namespace, "cache-0", DELETION);
         cluster.disturb();
         namespace.within(10, "the label", () -> namespace.pods.closed().contains("cache-3"));
 
-        while (!call.act()) {
-            namespace.second();
-        }
-
-        assertTrue(call.hasHandedOver(), () -> call.warning().orElse(""));
+        assertReleased("cache-0", finish(call));
     }
 
     @Test
-    void a_primary_does_not_hand_over_to_a_terminating_replica() {
+    void a_primary_waits_while_its_replica_is_terminating() {
         namespace.pods.terminating("cache-3");
 
-        assertTrue(call("cache-0", Disruption.Kind.DELETION).warning().isPresent());
+        assertTrue(call("cache-0", DELETION).isRepeated());
         assertEquals(List.of(), cluster.handovers());
     }
 
     @Test
-    void a_deletion_passes_with_a_warning_if_no_pass_of_the_operator_runs() {
-        DelayedCall call = new DelayedCall(namespace, "cache-0", Disruption.Kind.DELETION);
+    void a_primary_is_held_if_no_pass_of_the_operator_runs() {
+        DelayedCall call = new DelayedCall(namespace, "cache-0", DELETION);
+
         while (!call.act()) {
             namespace.second(false);
         }
 
-        assertEquals(Optional.empty(), call.response().refusal());
-        assertTrue(call.warning().orElseThrow().contains("has not succeeded in time"));
+        assertTrue(call.isRepeated());
     }
 
     @Test
-    void a_pod_with_the_label_of_a_person_passes_at_once() {
-        namespace.pods.label("cache-0", true);
+    void a_deletion_passes_while_the_operator_is_down() {
+        namespace.operators.down(true);
 
-        DelayedCall call = call("cache-0", Disruption.Kind.DELETION);
-
-        assertEquals(0, call.waited());
-        assertEquals(AdmissionResponse.allowed(), call.response());
+        assertTrue(call("cache-0", DELETION).hasFailed());
     }
 
     @Test
     void a_cluster_without_the_annotation_is_left_alone() {
         namespace.protect(false);
 
-        assertEquals(
-                AdmissionResponse.allowed(),
-                call("cache-0", Disruption.Kind.DELETION).response());
+        assertEquals(AdmissionResponse.allowed(), call("cache-0", DELETION).response());
         assertEquals(List.of(), namespace.kubernetes.names());
     }
 
     @Test
-    void two_primaries_that_are_deleted_at_once_both_hand_over() {
-        List<DelayedCall> calls = List.of(
-                new DelayedCall(namespace, "cache-0", Disruption.Kind.DELETION),
-                new DelayedCall(namespace, "cache-1", Disruption.Kind.DELETION));
-        calls.forEach(namespace::start);
+    void two_primaries_that_are_deleted_at_once_both_hand_over_in_their_first_calls() {
+        DelayedCall first = new DelayedCall(namespace, "cache-0", DELETION);
+        DelayedCall second = new DelayedCall(namespace, "cache-1", DELETION);
+        List.of(first, second).forEach(namespace::start);
 
-        namespace.seconds(DelayedCall.PATIENCE + 1);
+        namespace.seconds(DelayedCall.PATIENCE);
 
-        assertTrue(calls.stream().allMatch(DelayedCall::hasHandedOver));
+        assertReleased("cache-0", first);
+        assertReleased("cache-1", second);
     }
 }

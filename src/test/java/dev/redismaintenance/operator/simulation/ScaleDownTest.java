@@ -8,6 +8,7 @@ import dev.redismaintenance.cluster.pod.ScaleDown;
 import dev.redismaintenance.cluster.pod.UpdatePlan;
 import dev.redismaintenance.memory.Topology;
 import dev.redismaintenance.operator.drains.Disruption;
+import dev.redismaintenance.operator.simulation.world.DelayedCall;
 import dev.redismaintenance.operator.simulation.world.SingleCluster;
 import dev.redismaintenance.server.ServerException;
 import java.util.List;
@@ -49,7 +50,7 @@ class ScaleDownTest {
         assertEquals(Optional.empty(), k.insist("cache-2"));
         k.scaledDown.add("cache-5");
 
-        assertTrue(k.ask("cache-5", REMOVAL, false).orElseThrow().contains("its replica cache-2 is in another"));
+        assertTrue(k.ask("cache-5", REMOVAL, false).orElseThrow().contains("pod cache-2 of its shard is not back"));
 
         assertEquals(Optional.empty(), k.insist("cache-5", REMOVAL));
         assertTrue(k.primaries().contains("cache-2"));
@@ -108,20 +109,36 @@ class ScaleDownTest {
     }
 
     @Test
-    void the_last_copy_passes_if_its_claim_stays_and_is_held_if_the_claim_is_deleted() {
+    void the_last_copy_is_held_even_if_its_volume_stays_because_nobody_would_serve_its_slots() {
         SingleCluster k = withoutReplicas();
-        assertEquals(Optional.empty(), k.ask("cache-2", REMOVAL, false));
 
-        k.namespace.scaleDown = new ScaleDown(false, true);
+        assertTrue(k.insist("cache-2", REMOVAL).orElseThrow().contains("--cluster rebalance"));
+    }
 
-        assertTrue(k.ask("cache-2", REMOVAL, false).isPresent());
+    @Test
+    void the_last_copy_is_held_while_its_server_is_down() {
+        SingleCluster k = withoutReplicas();
+        k.namespace.cluster("cache").fail("cache-2");
+
+        assertTrue(k.insist("cache-2", REMOVAL).orElseThrow().contains("Scale up again"));
+    }
+
+    @Test
+    void a_person_cannot_delete_a_pod_whose_scale_down_is_held() {
+        SingleCluster k = withoutReplicas();
+        DelayedCall call = new DelayedCall(k.namespace, "cache-2", Disruption.Kind.DELETION);
+        k.namespace.start(call);
+
+        k.namespace.finishActivities(DelayedCall.PATIENCE);
+
+        assertTrue(call.response().refusal().orElseThrow().contains("--cluster rebalance"));
     }
 
     @Test
     void scaling_to_zero_always_passes() {
         SingleCluster k = withoutReplicas();
         k.world.pods.withoutVolume("cache-2");
-        k.namespace.scaleDown = new ScaleDown(true, true);
+        k.namespace.scaleDown = new ScaleDown(true);
 
         assertEquals(Optional.empty(), k.ask("cache-2", REMOVAL, false));
     }
@@ -132,7 +149,7 @@ class ScaleDownTest {
         k.scaledDown.add("cache-5");
         k.world.cluster.trouble("cache-5", ServerException.Kind.AuthenticationFailed, "WRONGPASS");
 
-        assertTrue(k.ask("cache-5", REMOVAL, false).orElseThrow().contains("cannot log in to its server"));
+        assertTrue(k.ask("cache-5", REMOVAL, false).orElseThrow().contains("cannot read its server"));
 
         k.world.cluster.noTrouble("cache-5");
         assertEquals(Optional.empty(), k.insist("cache-5", REMOVAL));

@@ -147,13 +147,18 @@ final class CaseRun {
 
     /** Stops a pod without asking the webhook, like {@code kubectl delete pod --force}. */
     void delete(String pod) {
+        forcing = true;
+        deleteReleased(pod);
+        forcing = false;
+    }
+
+    /** Stops a pod whose deletion the webhook has allowed without a warning. */
+    void deleteReleased(String pod) {
         if (namespace.pods.exists(pod) && !namespace.pods.isTerminating(pod)) {
             story.tell(pod + " is deleted");
             clusterOf(pod).changes();
             afterDeletion.accept(pod);
-            forcing = true;
             namespace.pods.scheduler().evict(pod);
-            forcing = false;
         }
     }
 

@@ -7,6 +7,8 @@ package dev.redismaintenance.operator.simulation.generator;
 public enum CoverageGoal {
     HANDOVER,
     HANDOVER_BEFORE_DELETION,
+    /** The client of a deletion has had to repeat it. */
+    DELETION_WAITS_FOR_COPY,
     MIGRATION,
     BORROWED_NODE,
     /** A pod has started without its files, and has a copy of its shard again. */

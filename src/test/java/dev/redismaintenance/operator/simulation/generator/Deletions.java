@@ -1,28 +1,20 @@
 package dev.redismaintenance.operator.simulation.generator;
 
 import dev.redismaintenance.operator.drains.Disruption;
+import dev.redismaintenance.operator.resource.DeletionRequest;
 import dev.redismaintenance.operator.simulation.world.Activity;
 import dev.redismaintenance.operator.simulation.world.DelayedCall;
 import dev.redismaintenance.operator.simulation.world.SimulatedNamespace;
-import dev.redismaintenance.operator.simulation.world.WatchedCluster;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
- * Generates a random deletion, resize or scale-down of a pod, and checks {@link Rule#DELETION_GETS_HANDOVER}. The
- * webhook can delay a deletion or a resize, but never refuses either.
+ * Generates random deletions, a resize or a scale-down, and checks {@link Rule#DELETION_KEEPS_KEYS}. A pod that passes
+ * without a warning is judged like an evicted one, by the other oracles.
  */
 final class Deletions {
-    /** The seconds after which all servers and the operator's caches have noticed a fault or a stopped pod. */
-    private static final int CALM = 15;
-    /**
-     * The seconds after an election in which Redis may refuse another failover of the same shard, so that a deleted
-     * primary cannot hand over. This is four times the node timeout of the simulated servers, plus the duration of the
-     * webhook call.
-     */
-    private static final int ELECTION_PAUSE = 20 + DelayedCall.PATIENCE;
 
     private final CaseRun run;
     private final RandomChoices dice;
@@ -40,23 +32,48 @@ final class Deletions {
         String pod = dice.oneIn(4) ? dice.any(shard) : shard.get(0);
         String worker = dice.any(run.workers);
         return switch (dice.between(0, 9)) {
-            case 0, 1, 2, 3 -> delete(pod);
-            case 4, 5 -> call("resize of ", pod, Disruption.Kind.RESIZE, call -> restart(pod));
+            case 0, 1 -> delete(pod);
+            case 2 -> deleteInTurn(pod, shard);
+            case 3 -> deleteInTurn(pod, dice.oneIn(2) ? cluster.pods() : List.of());
+            case 4, 5 ->
+                call("resize of ", pod, new DelayedCall(namespace, pod, Disruption.Kind.RESIZE), this::restart);
             case 6 ->
                 run.begin("a taint deletes the pods of " + worker)
-                        .then(Activity.once(() -> namespace.on(worker).forEach(one -> run.start(delete(one)))));
+                        .then(Activity.once(() -> namespace.on(worker).forEach(one -> run.start(preempt(one)))));
             default -> new OwnerChanges(run, dice).scaleDownMember();
         };
     }
 
+    /** kubectl sends each deletion as soon as the one before it has its answer. */
+    private Activity deleteInTurn(String first, List<String> others) {
+        return Stream.concat(Stream.of(first), others.stream())
+                .distinct()
+                .map(this::delete)
+                .reduce(Activity::then)
+                .orElseThrow();
+    }
+
     private Activity delete(String pod) {
-        return call("deletion of ", pod, Disruption.Kind.DELETION, call -> {
-            if (call.hasHandedOver()) {
-                namespace.pods.scheduler().evict(pod);
-            } else {
-                run.delete(pod);
-            }
-        });
+        DelayedCall call = new DelayedCall(namespace, pod, Disruption.Kind.DELETION);
+        return call("deletion of ", pod, call, passed -> stop(pod, call));
+    }
+
+    private Activity preempt(String pod) {
+        DelayedCall call = DelayedCall.preemption(namespace, pod);
+        return call("preemption of ", pod, call, passed -> stop(pod, call))
+                .then(Activity.once(() -> call.response()
+                        .refusal()
+                        .filter(why -> call.waited() > DeletionRequest.LONGEST_PREEMPTION.toSeconds())
+                        .filter(why -> runs(pod) && !run.clusterOf(pod).changedWithin(call.waited()))
+                        .ifPresent(why -> violated("the preemption of " + pod + " fails: " + why))));
+    }
+
+    private void stop(String pod, DelayedCall call) {
+        if (call.hasFailed() || call.warning().isPresent()) {
+            run.delete(pod);
+        } else {
+            run.deleteReleased(pod);
+        }
     }
 
     private void restart(String pod) {
@@ -68,62 +85,66 @@ final class Deletions {
         }
     }
 
-    private Activity call(String what, String pod, Disruption.Kind kind, Consumer<DelayedCall> stop) {
-        DelayedCall call = new DelayedCall(namespace, pod, kind);
-        BooleanSupplier runs = () -> namespace.pods.exists(pod) && !namespace.pods.isTerminating(pod);
-        WatchedCluster watched = namespace.clusterOf(pod);
-        AtomicInteger earlier = new AtomicInteger();
-        Activity begin = run.begin(what + pod)
-                .then(Activity.once(() -> earlier.set(watched.handovers().size())));
-        Activity end = Activity.once(() -> {
-            check(
-                    pod,
-                    call,
-                    watched.handovers().stream()
-                            .skip(earlier.get())
-                            .anyMatch(other -> !other.from().equals(pod)));
-            stop.accept(call);
-        });
-        return Activity.onlyIf(runs, begin.then(call).then(Activity.onlyIf(runs, end)));
+    private boolean runs(String pod) {
+        return namespace.pods.exists(pod) && !namespace.pods.isTerminating(pod);
     }
 
-    private void check(String pod, DelayedCall call, boolean behindFailover) {
+    private Activity call(String what, String pod, DelayedCall call, Consumer<String> stop) {
+        BooleanSupplier runs = () -> runs(pod);
+        Activity end = Activity.once(() -> {
+            run.findings.reach(CoverageGoal.DELETION_WAITS_FOR_COPY, call.calls() > 1);
+            if (call.response().refusal().isEmpty()) {
+                check(pod, call);
+                stop.accept(pod);
+            }
+        });
+        return Activity.onlyIf(runs, run.begin(what + pod).then(call).then(Activity.onlyIf(runs, end)));
+    }
+
+    /** Judges a request that the operator has let pass. */
+    private void check(String pod, DelayedCall call) {
         TrueCluster cluster = run.clusterOf(pod);
         call.warning().ifPresent(run.story::tell);
-        run.findings.reach(CoverageGoal.HANDOVER_BEFORE_DELETION, call.hasHandedOver());
-        if (call.response().refusal().isPresent()) {
-            violated("the stop of " + pod + " is refused");
-        }
-        if (!run.withOperator || !cluster.servers.up(pod) || !cluster.ownsSlots(pod)) {
+        if (!run.withOperator || !cluster.servers.up(pod)) {
             return;
         }
-        if (!call.hasFailed() && call.warning().isEmpty()) {
-            violated("the primary " + pod + " stops without a warning");
+        run.findings.reach(
+                CoverageGoal.HANDOVER_BEFORE_DELETION,
+                !cluster.ownsSlots(pod)
+                        && cluster.watched.handovers().stream()
+                                .anyMatch(handover -> handover.from().equals(pod)));
+        boolean lastCopy = cluster.primaryFor(pod).isPresent()
+                && cluster.servers.holdsKeys(pod)
+                && cluster.otherCopies(pod).isEmpty();
+        if (!(cluster.ownsSlots(pod) || lastCopy)
+                || run.findings.exempts(Exemption.DELETION_WITHOUT_OPERATOR, call.hasFailed())
+                || run.findings.exempts(
+                        Exemption.PREEMPTION_CANNOT_WAIT,
+                        call.preempts() && call.waited() >= DeletionRequest.LONGEST_PREEMPTION.toSeconds())) {
+            return;
         }
-        boolean possible = cluster.hasMajority()
-                && cluster.otherCopies(pod).stream().anyMatch(copy -> staysWithCopy(cluster, copy));
-        if (possible
-                && !run.findings.exempts(
-                        Exemption.DELETION_BEHIND_FAILOVER, behindFailover && call.waited() >= DelayedCall.PATIENCE - 1)
-                && !run.findings.exempts(
-                        Exemption.REDIS_PAUSES_ELECTIONS, cluster.servers.pausesElections(pod, ELECTION_PAUSE))
-                && !run.findings.exempts(
-                        Exemption.DELETION_WITHOUT_OPERATOR, call.hasFailed() || run.operatorWasHinderedWithin(CALM))
-                && !run.findings.exempts(
-                        Exemption.DELETION_BESIDE_FAULT, !cluster.faulty.isEmpty() || cluster.changedWithin(CALM))) {
-            violated("the primary " + pod + " stops beside " + cluster.otherCopies(pod));
+        if (call.warning().isEmpty()) {
+            violated(pod + " stops without a warning, although its shard needs it");
+        } else if (!cluster.volumes.keepsNodeId()) {
+            violated(pod + " stops without a lasting volume, although its shard needs it");
+        } else if (cluster.hasMajority() && otherMembers(cluster, pod).anyMatch(other -> isSound(cluster, other))) {
+            violated(pod + " stops, although it could have waited for another copy");
         }
     }
 
-    /**
-     * Returns whether the pod has a working copy of its shard and will stay. A pod with the label {@code drainable}
-     * does not qualify, because the operator has allowed it to stop at any moment.
-     */
-    private boolean staysWithCopy(TrueCluster cluster, String pod) {
-        return !cluster.isBroken(pod) && !namespace.isDrainable(pod) && !namespace.scaledDown.contains(pod);
+    private Stream<String> otherMembers(TrueCluster cluster, String pod) {
+        return cluster.pods().stream()
+                .filter(other -> !other.equals(pod) && cluster.primaryFor(other).equals(cluster.primaryFor(pod)));
+    }
+
+    /** Returns whether the pod is a copy of its shard, or will be one without anybody's help. */
+    private boolean isSound(TrueCluster cluster, String pod) {
+        return !cluster.isBroken(pod)
+                && !namespace.scaledDown.contains(pod)
+                && !namespace.pods.scheduler().stuck(pod);
     }
 
     private void violated(String how) {
-        run.findings.violated(Rule.DELETION_GETS_HANDOVER, how);
+        run.findings.violated(Rule.DELETION_KEEPS_KEYS, how);
     }
 }

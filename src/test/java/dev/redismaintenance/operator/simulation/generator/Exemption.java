@@ -17,26 +17,10 @@ public enum Exemption {
      */
     UPDATE_OF_CRASHED_POD_WITH_CLAIM(Rule.NEEDED_POD_STAYS),
 
-    /**
-     * A deleted primary may stop without a handover if the operator could not act. Either the webhook call has failed, or
-     * in the last 15 seconds an operator pod was down, frozen, or without the Lease that lets it change the cluster.
-     */
-    DELETION_WITHOUT_OPERATOR(Rule.DELETION_GETS_HANDOVER),
-    /**
-     * A deleted primary may stop without a handover while a server has a fault, or within 15 seconds after a fault or a person
-     * has changed the cluster.
-     */
-    DELETION_BESIDE_FAULT(Rule.DELETION_GETS_HANDOVER),
-    /**
-     * A deleted primary may stop without a handover if it was elected so recently that Redis allows its shard no further
-     * election. Valkey has no such rule.
-     */
-    REDIS_PAUSES_ELECTIONS(Rule.DELETION_GETS_HANDOVER),
-    /**
-     * A deleted primary may stop without a handover if the webhook call ran out of time while another shard failed over. The
-     * operator has to wait for that failover, because two simultaneous failovers fail.
-     */
-    DELETION_BEHIND_FAILOVER(Rule.DELETION_GETS_HANDOVER),
+    /** A deletion or a resize passes unchecked if the call of the webhook fails, as it does while the operator is down. */
+    DELETION_WITHOUT_OPERATOR(Rule.DELETION_KEEPS_KEYS),
+    /** The scheduler and the taint controller stop a needed pod after a minute, because they must not be blocked. */
+    PREEMPTION_CANNOT_WAIT(Rule.DELETION_KEEPS_KEYS),
     /**
      * The webhook may keep a pod with a copy of a shard from stopping while another pod of the cluster is terminating,
      * is pending, or runs on a worker that the operator has allowed to go down.
@@ -158,10 +142,11 @@ public enum Exemption {
     SPARE_LEAVES_WORKER(Rule.VERDICT_IS_TRUE),
 
     /**
-     * Maintenances need not end if a forced deletion has destroyed the last copy of a shard. The test case stops at
-     * that point, and only compares its lost writes with those of the run without the operator.
+     * Maintenances need not end if the last copy of a shard was destroyed by a stop that the operator may not hold: a
+     * forced deletion, a deletion while the operator or the server is down, or a preemption after its minute. The test
+     * case stops at that point, and only compares its lost writes with those of the run without the operator.
      */
-    SHARD_DESTROYED_BY_DELETION(Rule.EVERYTHING_ENDS);
+    SHARD_DESTROYED_BY_FORCE(Rule.EVERYTHING_ENDS);
 
     final Rule rule;
 

@@ -260,7 +260,7 @@ public final class GeneratedCase {
     private boolean isDestroyed() {
         return run.withOperator
                 && run.findings.exempts(
-                        Exemption.SHARD_DESTROYED_BY_DELETION,
+                        Exemption.SHARD_DESTROYED_BY_FORCE,
                         run.withShards().stream().anyMatch(TrueCluster::hasDestroyedShard));
     }
 

@@ -184,11 +184,14 @@ final class OwnerChanges {
     }
 
     private void removed(String pod) {
-        boolean last =
-                servers.up(pod) && cluster.ownsSlots(pod) && !run.namespace.pods.isTerminating(pod) && run.withOperator;
-        if (last
-                && (cluster.volumes == Volumes.NONE || !cluster.otherCopies(pod).isEmpty())) {
-            run.findings.violated(Rule.NEEDED_POD_STAYS, "the scale-down removes the primary " + pod);
+        if (run.withOperator && servers.up(pod) && !run.namespace.pods.isTerminating(pod)) {
+            boolean lastCopy = cluster.primaryFor(pod).isPresent()
+                    && servers.holdsKeys(pod)
+                    && cluster.otherCopies(pod).isEmpty();
+            if (cluster.ownsSlots(pod) || lastCopy) {
+                run.findings.violated(
+                        Rule.NEEDED_POD_STAYS, "the scale-down removes " + pod + ", which its shard needs");
+            }
         }
         tell(pod + " is scaled away");
         NodeId id = servers.id(pod);

@@ -7,10 +7,10 @@ public enum Rule {
     /** A pod stops only when its shard can do without it, also while the operator is down. */
     NEEDED_POD_STAYS,
     /**
-     * The webhook never refuses a deletion or a resize of a pod. A primary hands over first if a replica can take over.
-     * Otherwise the webhook answers with a warning.
+     * A deletion or a resize that the webhook lets pass destroys no keys. A pod that its shard needs stops only if a
+     * volume keeps the keys and no other copy is on its way, and then with a warning. A preemption passes in the end.
      */
-    DELETION_GETS_HANDOVER,
+    DELETION_KEEPS_KEYS,
     /** The webhook does not keep holding a pod that could safely stop. */
     SAFE_POD_GOES,
     /** If a pod cannot be evicted or updated until a person acts, the operator's message says what to do. */

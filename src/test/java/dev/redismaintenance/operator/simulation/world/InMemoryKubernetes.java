@@ -38,6 +38,7 @@ import io.fabric8.kubernetes.client.utils.Serialization;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -51,6 +52,7 @@ import java.util.stream.Stream;
 public final class InMemoryKubernetes implements Kubernetes {
     public static final String NAMESPACE = "cache";
 
+    private final Set<String> deletedClaims = new HashSet<>();
     private final Pods pods;
     private final Map<String, NodeMaintenance> resources = new LinkedHashMap<>();
     /** What is handed out of them: a copy through its JSON, made again when it has changed. Readers change nothing in it. */
@@ -471,6 +473,19 @@ public final class InMemoryKubernetes implements Kubernetes {
         var metadata = resources.get(maintenance.getMetadata().getName()).getMetadata();
         Map<String, String> annotations = new TreeMap<>(Optional.ofNullable(metadata.getAnnotations()).orElse(Map.of()));
         annotations.put(name, value); metadata.setAnnotations(annotations);
+    }
+
+    @Override
+    public synchronized Optional<String> whyClaimLosesFiles(String namespace, String claim) {
+        if (deletedClaims.contains(claim)) {
+            return Optional.of("its volume claim is being deleted");
+        }
+        return Optional.of("its hostPath volume does not follow it to another worker").filter(why -> pods.isOnHostPath(claim));
+    }
+
+    /** Requests the deletion of a PersistentVolumeClaim, which stays for as long as its pod does. */
+    public synchronized void deleteClaim(String claim) {
+        deletedClaims.add(claim);
     }
 
     @Override

@@ -11,6 +11,7 @@ import dev.redismaintenance.memory.InMemoryCluster;
 import dev.redismaintenance.operator.drains.AdmissionCheckRunner;
 import dev.redismaintenance.operator.drains.AdmissionResponse;
 import dev.redismaintenance.operator.drains.AutomaticMaintenanceReconciler;
+import dev.redismaintenance.operator.drains.DeletionCall;
 import dev.redismaintenance.operator.drains.DeletionCheck;
 import dev.redismaintenance.operator.drains.Disruption;
 import dev.redismaintenance.operator.drains.DisruptionPolicy;
@@ -109,34 +110,32 @@ public final class OperatorProcess {
      * timeout to wait for a failover.
      */
     private AdmissionResponse answerAtOnce(Disruption request) {
-        return lookNow(request, true) instanceof DeletionCheck.Result.Decided decided
-                ? decided.response()
-                : AdmissionResponse.allowed();
+        return answer(open(request, PATIENCE), true).orElseThrow();
     }
 
-    private DeletionCheck.Result lookNow(Disruption request, boolean last) {
-        if (!deletions.concerns(request)) {
-            return new DeletionCheck.Result.Decided(AdmissionResponse.allowed());
+    private static Optional<AdmissionResponse> answer(DeletionCall call, boolean last) {
+        if (!call.isNeeded()) {
+            return Optional.of(AdmissionResponse.allowed());
         }
-        try {
-            DeletionCheck.Result found =
-                    deletions.look(request, namespace.world.clock().instant().plus(PATIENCE));
-            return last && found instanceof DeletionCheck.Result.Pending
-                    ? new DeletionCheck.Result.Decided(deletions.undecided(request, "its failover is not complete yet"))
-                    : found;
-        } catch (KubernetesException e) {
-            return new DeletionCheck.Result.Decided(deletions.undecided(request, e.getMessage()));
+        if (call.next() instanceof DeletionCall.Next.Answer answer) {
+            return Optional.of(answer.response());
         }
+        return last ? Optional.of(call.atEnd()) : Optional.empty();
+    }
+
+    /** Receives the call of the webhook for a deletion or a resize. */
+    DeletionCall open(Disruption request, Duration patience) {
+        return new DeletionCall(deletions, request, patience, namespace.world.clock());
     }
 
     /**
-     * Checks once whether the webhook can answer a deletion or resize that it is delaying for a failover. Returns empty
-     * if the process is frozen or dead.
+     * Checks once whether the webhook can answer a call that it keeps open. Returns empty if it cannot yet, or if the
+     * process is frozen or dead.
      */
-    Optional<DeletionCheck.Result> look(Disruption request, boolean last) {
-        List<DeletionCheck.Result> found = new ArrayList<>();
-        whileRunning(() -> found.add(lookNow(request, last)));
-        return found.stream().filter(result -> runs()).findFirst();
+    Optional<AdmissionResponse> poll(DeletionCall call, boolean last) {
+        List<AdmissionResponse> found = new ArrayList<>();
+        whileRunning(() -> answer(call, last).ifPresent(found::add));
+        return found.stream().filter(response -> runs()).findFirst();
     }
 
     private void afterGroup(InMemoryCluster servers) {

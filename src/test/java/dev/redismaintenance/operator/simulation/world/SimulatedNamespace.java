@@ -60,7 +60,7 @@ public final class SimulatedNamespace {
     /** Maps a worker to the reason why it cannot be drained. A test fills this map in place of the operator's check. */
     public final Map<String, String> notDrainable = new TreeMap<>();
 
-    public ScaleDown scaleDown = new ScaleDown(false, false);
+    public ScaleDown scaleDown = new ScaleDown(false);
     public final Pods pods;
     public final InMemoryKubernetes kubernetes;
     public final PausableMigrationExecutor moves = new PausableMigrationExecutor();

@@ -8,6 +8,7 @@ import dev.redismaintenance.cluster.pod.Revision;
 import dev.redismaintenance.cluster.pod.ServerContainer;
 import dev.redismaintenance.cluster.pod.TlsFiles;
 import dev.redismaintenance.cluster.pod.UpdatePlan;
+import dev.redismaintenance.cluster.pod.VolumeMount;
 import dev.redismaintenance.kubernetes.pod.PodReader;
 import dev.redismaintenance.kubernetes.pod.StatefulSetFacts;
 import dev.redismaintenance.operator.drains.Disruption;
@@ -46,6 +47,7 @@ public final class SimulatedStatefulSets {
      */
     private final Map<String, String> passwords = new HashMap<>();
 
+    private final Set<String> deferredResizes = new HashSet<>();
     private final Set<String> startedUids = new HashSet<>();
     private final Map<String, Instant> startsByUid = new ConcurrentHashMap<>();
     private final Map<List<Object>, PodFacts> containers = new HashMap<>();
@@ -280,6 +282,16 @@ public final class SimulatedStatefulSets {
         return crashed;
     }
 
+    /** Sets whether the kubelet defers a resize of the pod, because its worker lacks the room. */
+    public void deferResize(String name, boolean deferred) {
+        String uid = namespace.pods.find(name).orElseThrow().uid();
+        if (deferred) {
+            deferredResizes.add(uid);
+        } else {
+            deferredResizes.remove(uid);
+        }
+    }
+
     /** The kubelet restarts the running server in its pod, as after a resize. */
     public void restart(String name) {
         PodFacts pod = namespace.pods.find(name).orElseThrow();
@@ -368,7 +380,16 @@ public final class SimulatedStatefulSets {
                 false,
                 read.reach().passwords(),
                 scheduled && crashOf(pod).filter(Crash::leavesData).isPresent(),
-                new ServerContainer(InMemoryKubernetes.NAMESPACE, Optional.of("server"), TlsFiles.NONE, false),
+                new ServerContainer(
+                        InMemoryKubernetes.NAMESPACE,
+                        Optional.of("server"),
+                        TlsFiles.NONE,
+                        false,
+                        false,
+                        pod.volumes().stream()
+                                .map(claim -> new VolumeMount("/data", true, Optional.of(claim)))
+                                .toList(),
+                        deferredResizes.contains(pod.uid())),
                 Optional.empty());
         return new PodFacts(
                 pod.name(),
