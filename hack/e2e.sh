@@ -30,6 +30,7 @@ read -ra servers <<<"localhost/pause:1 valkey/valkey:9.1 $E2E_SERVER_IMAGES"
 # The cases "upgrade" and "canary" begin with Valkey 8.1.
 if [[ $E2E_STORIES == *webhook* && ${E2E_CASES:-upgrade} == *upgrade* ]]; then servers+=(valkey/valkey:8.1); fi
 if [[ $E2E_STORIES == *holds* ]]; then servers+=(valkey/valkey:8.1); fi
+if [[ $E2E_STORIES == *restraint* && ${E2E_RESTRAINT_CASES:-new-image} == *new-image* ]]; then servers+=(valkey/valkey:8.1); fi
 if [[ $E2E_STORIES == *restraint* && ${E2E_RESTRAINT_CASES:-no-masterauth} == *no-masterauth* ]]; then servers+=(redis:7.0); fi
 CLUSTER_IMAGES="${E2E_IMAGE_TAR:+$(realpath "$E2E_IMAGE_TAR")} $(hack/cluster/images.sh "${servers[@]}" | sort -u | tr '\n' ' ')"
 if [[ ($E2E_STORIES == *releases* && ${E2E_RELEASE_CASES:-upgrade} == *upgrade*) ||

@@ -31,6 +31,7 @@ spec:
           ports: [{ name: client, containerPort: 6379 }]
           readinessProbe: { ${PROBE}, periodSeconds: 2 }
           resources: { requests: { cpu: 10m, memory: 32Mi }, limits: { memory: 256Mi } }
+          resizePolicy: [${RESIZE}]
           volumeMounts: [${MOUNTS}]
       volumes: [${VOLUMES}]
   volumeClaimTemplates: [${CLAIMS}]

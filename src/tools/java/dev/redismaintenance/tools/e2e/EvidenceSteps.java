@@ -88,11 +88,10 @@ final class EvidenceSteps {
         cluster.create();
         cluster.protect();
         cluster.shell(cluster.primary(), "touch /faults/slow-stop");
-        // Deleting by field selector bypasses the operator's handover, so the pod terminates as a primary.
-        Kube.typed(
-                "delete",
-                "--raw",
-                "/api/v1/namespaces/" + Kube.NAMESPACE + "/pods?fieldSelector=metadata.name=" + cluster.primary());
+        // The label lets the pod go without a handover, so it terminates as a primary.
+        Kube.in("label", "pod", cluster.primary(), "redis-maintenance.dev/drainable=true");
+        Kube.typed("--namespace", Kube.NAMESPACE, "delete", "pod", cluster.primary(), "--wait=false");
+        Kube.in("label", "pod", cluster.primary(), "redis-maintenance.dev/drainable-");
         try {
             run.requireHeld(cluster.replica(), HOLD, "its primary is terminating");
             if (!cluster.isPrimary(cluster.replica())) {

@@ -44,6 +44,8 @@ final class RestraintCluster {
             "",
             "PROBE",
             "tcpSocket: { port: 6379 }",
+            "RESIZE",
+            "",
             "VOLUMES",
             "",
             "MOUNTS",
@@ -125,7 +127,11 @@ final class RestraintCluster {
     /** Creates or updates the StatefulSet from the manifest template, with the placeholders set so far. */
     void apply(int pods) {
         count = pods;
-        Kube.apply(Manifest.of("restraint", with("NAME", name).with("PODS", String.valueOf(pods)).values));
+        Kube.apply(manifest(pods));
+    }
+
+    String manifest(int pods) {
+        return Manifest.of("restraint", with("NAME", name).with("PODS", String.valueOf(pods)).values);
     }
 
     /**

@@ -42,10 +42,7 @@ record SoakSteps(
         }
     }
 
-    /**
-     * Waits until every shard has a replica in sync, and returns the name of the pod to delete or resize. The operator
-     * never refuses these two requests, so stopping a shard's last copy would lose data by the test's own fault.
-     */
+    /** Returns the name of the pod to delete, resize or scale away, once every shard has a replica in sync. */
     private String besideCopy(int ordinal) {
         servers().awaitContainers();
         servers().settled();

@@ -8,6 +8,7 @@ import java.util.function.Function;
 @SuppressWarnings("ImmutableEnumChecker") // The steps have no state.
 enum StopCase {
     DELETION(StopSteps::deletePrimary),
+    REPLICA(StopSteps::deleteReplica),
     RESIZE(StopSteps::resizePrimary),
     SCALE_DOWN(StopSteps::scaleDownAfterDrain),
     ANNOTATION_REMOVED(StopSteps::updateWithoutAnnotation),
@@ -20,6 +21,8 @@ enum StopCase {
     OTHER_PODS(StopSteps::deleteOtherPods),
     LAST_COPY(StopSteps::scaleShardAway),
     ALL_PODS(StopSteps::deleteAllPods),
+    ALL_AT_ONCE(StopSteps::deleteAllPodsAtOnce),
+    ALL_PODS_SAVED(StopSteps::deleteAllPods),
     NAMESPACE(StopSteps::deleteNamespace),
     LIMITED_CPU(StopSteps::evictRepeatedly);
 
@@ -35,12 +38,16 @@ enum StopCase {
 
     /** Whether the case destroys the cluster. The test does not check what the client has noticed in such a case. */
     boolean endsCluster() {
-        return Set.of(LAST_COPY, ALL_PODS, NAMESPACE).contains(this);
+        return Set.of(LAST_COPY, NAMESPACE).contains(this);
     }
 
     /** Whether one run is enough, because the case shows only that something works. */
     boolean once() {
         return Set.of(DELETING_DRAIN, PREEMPTION, TAINT, LAST_COPY).contains(this);
+    }
+
+    Set<Variation> variations() {
+        return this == ALL_PODS_SAVED ? Set.of() : Set.of(Variation.NO_PERSISTENCE, Variation.RESTARTING_RESIZE);
     }
 
     String chartValues() {

@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
- * Runs {@link StopCase}s under traffic and without persistence. The cases share a cluster until a case destroys the
+ * Runs {@link StopCase}s under traffic. The cases share a cluster until a case needs another kind, destroys the
  * cluster or fails.
  */
 final class StopScenario {
@@ -20,7 +20,8 @@ final class StopScenario {
     private final Options options;
     private final Installation installation;
     private final OperatorPods operator;
-    private final SampleCluster cluster;
+    private Set<Variation> variations = Set.of();
+    private SampleCluster cluster;
     private boolean usable;
 
     StopScenario(KubernetesClient client, Options options, Installation installation) {
@@ -28,12 +29,16 @@ final class StopScenario {
         this.options = options;
         this.installation = installation;
         this.operator = new OperatorPods(client, RollingScenario.machines(client));
-        this.cluster = new SampleCluster(
-                client, Set.of(Variation.NO_PERSISTENCE, Variation.RESTARTING_RESIZE), operator.workers());
+        this.cluster = new SampleCluster(client, variations, operator.workers());
     }
 
     StopResult run(StopCase stop) {
         installation.use(stop.chartValues());
+        if (!stop.variations().equals(variations)) {
+            variations = stop.variations();
+            cluster = new SampleCluster(client, variations, operator.workers());
+            usable = false;
+        }
         int runs = stop.once() ? 1 : options.runs();
         StopResult result = new StopResult(
                 stop,

@@ -9,7 +9,6 @@ import io.fabric8.kubernetes.client.dsl.PodResource;
 import io.fabric8.kubernetes.client.informers.ResourceEventHandler;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -156,12 +155,16 @@ record StopSteps(
     }
 
     Outcome preemptPrimary() {
-        String victim = primary();
+        return new Outcome("until the preemptor runs", preempt(first(), primary()));
+    }
+
+    /** Returns the time until a pod runs that needs the victim's place on this worker. */
+    static Duration preempt(String worker, String victim) {
         try {
-            return new Outcome("until the preemptor runs", time(() -> {
-                Kube.apply(PREEMPTOR.formatted(first(), victim));
-                kubectl("wait", "--for=condition=Ready", "pod/preemptor", "--timeout=60s");
-            }));
+            return time(() -> {
+                Kube.apply(PREEMPTOR.formatted(worker, victim));
+                kubectl("wait", "--for=condition=Ready", "pod/preemptor", "--timeout=120s");
+            });
         } finally {
             kubectl("delete", "pod/preemptor", "priorityclass/redis-maintenance-e2e", "--ignore-not-found");
             // Also deletes the pod that replaced the preempted one. It would otherwise stay pending for minutes after
@@ -223,14 +226,28 @@ record StopSteps(
         return new Outcome("from the message's command to the end of the scale-down", took);
     }
 
+    Outcome deleteReplica() {
+        String replica = cluster.replicaOf(primary());
+        Outcome outcome = delayed("`kubectl delete pod --wait=false`", "delete", "pod", replica, "--wait=false");
+        awaitRestarts(1);
+        return outcome;
+    }
+
     Outcome deleteAllPods() {
-        List<CompletableFuture<Duration>> deletions = cluster.servers().pods().stream()
-                .map(pod -> CompletableFuture.supplyAsync(
-                        () -> time(() -> pod(pod.getMetadata().getName()).delete()), task -> new Thread(task).start()))
-                .toList();
-        return inTime(new Outcome(
-                "the slowest deletion",
-                Collections.max(deletions.stream().map(CompletableFuture::join).toList())));
+        Duration took = time(() -> kubectl("delete", "pods", "-l", "app=cache"));
+        awaitRestarts(cluster.servers().count());
+        return new Outcome("`kubectl delete pods -l app=cache`", took);
+    }
+
+    Outcome deleteAllPodsAtOnce() {
+        List<Pod> pods = cluster.servers().pods();
+        Duration took = time(() -> pods.stream()
+                .map(pod -> CompletableFuture.runAsync(
+                        () -> kubectl("delete", "pod", pod.getMetadata().getName()), task -> new Thread(task).start()))
+                .toList()
+                .forEach(CompletableFuture::join));
+        awaitRestarts(pods.size());
+        return new Outcome("the slowest deletion", took);
     }
 
     Outcome deleteNamespace() {
