@@ -54,7 +54,7 @@ final class TrafficPod {
             for (Class<?> type : List.of(dev.redismaintenance.ground.Traffic.class, LiveTraffic.class)) {
                 Path directory = Path.of(type.getPackageName().replace('.', '/'));
                 try (Stream<Path> files = Files.list(CLASSES.resolve(directory))) {
-                    for (Path file : files.filter(f -> f.toString().endsWith(".class") && !f.getFileName().toString().contains("Test")).sorted().toList()) {
+                    for (Path file : files.filter(TrafficPod::isOfClient).sorted().toList()) {
                         jar.putNextEntry(new JarEntry(directory.resolve(file.getFileName()).toString()));
                         Files.copy(file, jar);
                     }
@@ -65,6 +65,16 @@ final class TrafficPod {
                 "awaitility.jar", jarOf(Awaitility.class), "hamcrest.jar", jarOf(Matcher.class));
         client.configMaps().inNamespace(Kube.NAMESPACE).resource(new ConfigMapBuilder().withNewMetadata().withName("traffic").endMetadata()
                 .withBinaryData(jars).build()).create();
+    }
+
+    /** A ConfigMap holds 1 MiB, which is too little for all classes of the end-to-end tests. */
+    private static boolean isOfClient(Path file) {
+        String name = file.getFileName().toString();
+        if (!name.endsWith(".class") || name.contains("Test")) {
+            return false;
+        }
+        return !file.getParent().endsWith("e2e") || Stream.of(LiveTraffic.class, Told.class, WriteHistory.class)
+                .anyMatch(type -> name.split("[$.]")[0].equals(type.getSimpleName()));
     }
 
     private static String jarOf(Class<?> type) throws IOException {
