@@ -49,7 +49,8 @@ final class Administrator implements Oracle {
 
     /**
      * Checks the refusals for a primary whose replicas have all restarted empty and run outside the cluster. The
-     * refusal must tell the user how to join such a replica to the cluster.
+     * refusal must tell the user how to join such a replica to the cluster. If the servers refuse the new password, the
+     * refusal must give the command for that first, because no replica could log in to its primary.
      */
     @Override
     public void afterSecond() {
@@ -71,6 +72,7 @@ final class Administrator implements Oracle {
                     && replicas.stream().allMatch(cluster::runsOutside)
                     && !cluster.isBroken(held.pod())
                     && podToJoin(held).isEmpty()
+                    && !(cluster.hasNewPassword && held.message().contains(NEW_PASSWORD))
                     && run.story.now() - held.last() <= Activities.RETRY
                     && !run.findings.exempts(Exemption.ANOTHER_REQUEST_IS_AHEAD, behind)) {
                 unnamedFor.put(held.pod(), before.getOrDefault(held.pod(), 0) + 1);
