@@ -32,7 +32,8 @@ class SlotsTlsIT {
     @ParameterizedTest
     @CsvSource({"redis:7.0, KEY_BY_KEY", "redis:8.8, ATOMIC_FROM_TARGET", "valkey:8.1, KEY_BY_KEY", "valkey:9.1, ATOMIC_FROM_SOURCE"})
     void the_slots_go_the_pod_is_made_again_and_they_come_back(String image, MoveWay way) {
-        String[] rules = (NeededCommand.aclRules(way) + " " + NeededCommand.slotAclRules(way)).split(" ");
+        // The servers have only an RDB file, so the pod is not released before the targets have saved.
+        String[] rules = (NeededCommand.aclRules(way) + " " + NeededCommand.slotAclRules(way) + " +bgsave").split(" ");
         try (LogTape log = new LogTape(); Ground ground = new Ground(); RedisCluster cluster = RedisCluster.on(ground.client, ground.kubelet).namespace(ground.namespace).name("cache").image(image)
                 .primaries(3).replicasPerPrimary(0).smallSecondShard()
                 .tls().password("pa55word-of-the-servers").acl("maintainer", PASSWORD, rules)
