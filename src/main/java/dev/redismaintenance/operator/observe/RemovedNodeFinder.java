@@ -72,7 +72,7 @@ public final class RemovedNodeFinder {
                 removed.add(snapshot.node());
             }
         }
-        return removed;
+        return Set.copyOf(removed);
     }
 
     private static boolean isMissed(Member node) {
