@@ -272,7 +272,7 @@ public enum DeletionCost {
                         .isPresent();
     }
 
-    private static boolean stays(Situation s, Member node) {
+    static boolean stays(Situation s, Member node) {
         return !s.released().contains(node.id())
                 && node.pod()
                         .filter(pod -> pod.terminating() || pod.leave().drainable())

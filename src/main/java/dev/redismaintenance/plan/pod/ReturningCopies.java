@@ -47,11 +47,7 @@ record ReturningCopies(Situation s, PendingDeletion deletion) {
     /** Returns why a replica will get a primary that serves and stays, or will become the primary itself. */
     private Optional<String> primaryFor(Member replica, Member primary) {
         if (primary.reachable()) {
-            boolean leaves = s.released().contains(primary.id())
-                    || primary.pod()
-                            .filter(pod -> pod.terminating() || pod.leave().drainable())
-                            .isPresent();
-            if (leaves) {
+            if (!DeletionCost.stays(s, primary)) {
                 return Optional.of("its primary " + primary.name() + " is about to stop");
             }
             boolean changes = primary.failing()
