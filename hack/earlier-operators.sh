@@ -21,7 +21,7 @@ for commit in 498532b e41ebef5 76956e47 ba9cb2e7; do
   rm -rf "$source"
   mkdir "$source"
   git -C "$here/.." archive "$commit" | tar -x -C "$source"
-  (cd "$source" && "$here/with-earlier-maven.sh" "${mvn[@]}" -q -Dmaven.test.skip=true package >&2 9>&-)
+  (cd "$source" && "$here/with-earlier-maven.sh" . "${mvn[@]}" -q -Dmaven.test.skip=true package >&2 9>&-)
   mv "$source/target/quarkus-app" "$out/$commit"
   rm -rf "$source"
 done

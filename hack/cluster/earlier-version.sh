@@ -16,7 +16,7 @@ if [ ! -f "$tar" ]; then
   say "Building the operator of commit $1"
   mkdir -p "$work/source" "${tar%/*}"
   git -C "$checkout" archive "$commit" | tar -x -C "$work/source"
-  IMAGE_NAME=$image IMAGE_TAR=$tar.part IMAGE_FORMAT=OCI "$here/../with-earlier-maven.sh" "$work/source/hack/image.sh"
+  IMAGE_NAME=$image IMAGE_TAR=$tar.part IMAGE_FORMAT=OCI "$here/../with-earlier-maven.sh" "$work/source" "$work/source/hack/image.sh"
   mv "$tar.part" "$tar"
 fi
 

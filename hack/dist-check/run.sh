@@ -39,7 +39,7 @@ build_earlier() { # COMMIT
   git -C "$1" checkout -q "$1"
   if [ ! -f "$tar" ]; then
     mkdir -p "${tar%/*}"
-    "$here/../with-earlier-maven.sh" make -C "$1" image \
+    "$here/../with-earlier-maven.sh" "$1" make -C "$1" image \
       IMAGE_NAME="localhost/redis-maintenance-operator:$1" IMAGE_TAR="$tar.part"
     mv "$tar.part" "$tar"
   fi
@@ -53,7 +53,7 @@ build_earlier_release() { # COMMIT
     rm -rf "$1" "$kept.part"
     git clone -q "file://$checkout" "$1"
     git -C "$1" checkout -q "$1"
-    "$here/../with-earlier-maven.sh" make -C "$1" dist IMAGE_NAME=localhost/redis-maintenance-operator DIST_IMAGE=true
+    "$here/../with-earlier-maven.sh" "$1" make -C "$1" dist IMAGE_NAME=localhost/redis-maintenance-operator DIST_IMAGE=true
     mkdir -p "${kept%/*}"
     mv "$1/target/dist" "$kept.part"
     mv "$kept.part" "$kept"
