@@ -48,6 +48,7 @@ public final class DeletionCall {
     private final Instant end;
     private volatile Optional<Seen> last = Optional.empty();
     private volatile boolean failsOver;
+    private volatile boolean checked;
 
     /** @param since the first of the checks in a row that have awaited the same */
     private record Seen(DeletionFinding finding, Instant since, Instant at) {}
@@ -108,7 +109,9 @@ public final class DeletionCall {
                     && check.awaitsSnapshot(request)) {
                 return Optional.empty();
             }
-            return Optional.of(check.look(request, Collections.min(List.of(end, now.plus(LONGEST_CHECK)))));
+            DeletionFinding finding = check.look(request, Collections.min(List.of(end, now.plus(LONGEST_CHECK))));
+            checked = true;
+            return Optional.of(finding);
         } catch (KubernetesException e) {
             return failure("the operator cannot check whether it may go: " + e.getMessage());
         } catch (RuntimeException e) {
@@ -117,9 +120,12 @@ public final class DeletionCall {
         }
     }
 
-    /** The scheduler and a taint pass, because nothing may be able to store how long they have waited. */
+    /**
+     * The scheduler and a taint pass if every check of the call fails, because nothing can then store how long they
+     * have waited.
+     */
     private Optional<DeletionFinding> failure(String cause) {
-        AdmissionResponse response = request.preempts()
+        AdmissionResponse response = request.preempts() && !checked
                 ? AdmissionResponse.warning("pod " + request.pod() + " stops unchecked, because " + cause)
                 : check.undecided(request, cause);
         return Optional.of(new DeletionFinding(response, Awaited.COPY));

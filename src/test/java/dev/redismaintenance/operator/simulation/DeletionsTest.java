@@ -393,6 +393,26 @@ class DeletionsTest {
         assertTrue(call.warning().orElseThrow().contains("cannot wait any longer"));
     }
 
+    @ParameterizedTest
+    @CsvSource({"0, true", "3, false"})
+    void a_preemption_passes_unchecked_only_if_no_check_of_its_call_has_succeeded(int goodSeconds, boolean passes) {
+        withoutReplicas();
+        volumes(false);
+        DelayedCall call = DelayedCall.preemption(namespace, "cache-0");
+
+        for (int second = 0; second < DelayedCall.PATIENCE; second++) {
+            namespace.kubernetes.failNamespaceReads(second >= goodSeconds);
+            call.act();
+            namespace.kubernetes.failNamespaceReads(false);
+            namespace.second();
+        }
+
+        assertEquals(
+                passes,
+                call.warning().filter(text -> text.contains("unchecked")).isPresent());
+        assertEquals(!passes, call.isRepeated());
+    }
+
     @Test
     void a_primary_waits_while_a_person_holds_the_lease_and_hands_over_afterwards() {
         namespace.start(new Disturbances(namespace).blockMaintenances(30));

@@ -73,6 +73,7 @@ public final class InMemoryKubernetes implements Kubernetes {
     private Set<String> watchedSets = Set.of();
     private Optional<ManagingOperator> manager = Optional.empty();
     private boolean ending;
+    private boolean namespaceReadsFail;
     private int writes;
     private int created;
     private Optional<ProtectionReports> reports = Optional.empty();
@@ -141,8 +142,15 @@ public final class InMemoryKubernetes implements Kubernetes {
     }
 
     @Override
-    public synchronized boolean ends(String namespace) {
+    public synchronized boolean ends(String namespace) throws KubernetesException {
+        if (namespaceReadsFail) {
+            throw new KubernetesException("the API server does not answer", false, new IllegalStateException());
+        }
         return ending;
+    }
+
+    public synchronized void failNamespaceReads(boolean fail) {
+        namespaceReadsFail = fail;
     }
 
     /** As with a finalizer: marked for deletion, gone when the operator releases it. */
