@@ -256,7 +256,16 @@ public final class ClusterView {
 
     /** Returns whether the node does not answer, and another node has lost contact with it too. */
     public boolean suspected(Member node) {
-        return !node.reachable() && rowsOf(node).anyMatch(row -> row.failing() || row.addressUnknown() || !row.linkUp());
+        return !node.reachable() && rowsOf(node).anyMatch(ClusterView::showsLostContact);
+    }
+
+    /** Returns whether the node does not answer, and every node that knows it has lost contact with it. */
+    public boolean suspectedByAll(Member node) {
+        return suspected(node) && rowsOf(node).allMatch(ClusterView::showsLostContact);
+    }
+
+    private static boolean showsLostContact(NodeRow row) {
+        return row.failing() || row.addressUnknown() || !row.linkUp();
     }
 
     private Stream<NodeRow> rowsOf(Member node) {

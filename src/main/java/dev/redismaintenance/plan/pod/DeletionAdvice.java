@@ -3,9 +3,12 @@ package dev.redismaintenance.plan.pod;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.plan.CliCommand;
+import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.PendingDeletion;
 import dev.redismaintenance.plan.Situation;
+import dev.redismaintenance.plan.slots.MigrationHazards;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
@@ -66,6 +69,10 @@ record DeletionAdvice(Situation s, PendingDeletion deletion) {
                 .toList();
         if (emptied.size() == s.view().voters().count()) {
             return toScaleUp(cause);
+        }
+        Optional<Decision> unsafe = MigrationHazards.msetex(s.view(), emptied);
+        if (unsafe.isPresent()) {
+            return "it owns the slots " + node.slots() + ", and " + unsafe.get().message();
         }
         String weights =
                 emptied.stream().map(voter -> voter.id().value() + "=0").collect(Collectors.joining(" "));

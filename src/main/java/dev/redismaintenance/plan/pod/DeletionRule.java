@@ -89,22 +89,22 @@ public record DeletionRule(Situation s, PendingDeletion deletion) {
             return new Later(advice().toWait("its server is loading its data"));
         }
         if (!s.view().blind() && trouble.map(Trouble::noAnswer).orElse(true)) {
-            return new Later(advice().toWait("its server does not answer, and no other node has lost contact with it"));
+            return new Later(advice().toWait("its server does not answer, but another node still has contact with it"));
         }
         return new Refused(trouble.map(cause -> "the operator cannot read its server: " + cause.message())
                 .orElseGet(() -> advice().toEvict("the operator cannot read its cluster")));
     }
 
     /**
-     * Returns whether the server hangs. Its silence is not enough, because a server that is busy, or that only the
-     * operator cannot reach, still has its keys. Another node or the kubelet must have noticed it too.
+     * Returns whether the server hangs. Its silence is not enough, because a server that is busy, or that is cut off
+     * from the operator's worker, still has its keys. All other nodes, or the kubelet, must have noticed it too.
      */
     private boolean hangs() {
         if (s.trouble().filter(Trouble::noAnswer).isEmpty() || s.view().blind()) {
             return false;
         }
         return s.target()
-                .map(s.view()::suspected)
+                .map(s.view()::suspectedByAll)
                 .orElseGet(() -> s.pod().filter(PodFacts::ready).isEmpty());
     }
 

@@ -23,7 +23,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** Finds what makes a migration unsafe, on the way out and on the way back. Each can first appear during a migration. */
-final class MigrationHazards {
+public final class MigrationHazards {
     private static final int NAMED_KEYS = 3;
 
     private MigrationHazards() {}
@@ -32,7 +32,7 @@ final class MigrationHazards {
      * Refuses if a source would go on accepting {@code MSETEX} for the slots that it gives away. The statistics of every
      * server count, because those of the source begin anew with each restart.
      */
-    static Optional<Decision> msetex(ClusterView view, List<Member> sources) {
+    public static Optional<Decision> msetex(ClusterView view, List<Member> sources) {
         Optional<Member> faulty = sources.stream()
                 .filter(source -> source.report()
                         .filter(r -> r.needs(Precaution.NO_MOVE_UNDER_MSETEX))
