@@ -190,7 +190,8 @@ public final class Succession {
         boolean repairs = s.target().filter(Member::reachable).isPresent() && !ChangesByOthers.removed(s) && !ChangesByOthers.gaveNewId(s);
         // a pod can return to the files of an earlier ID
         return recorded.predecessors().stream().filter(old -> repairs && !old.equals(recorded.placement().node()))
-                .flatMap(old -> follow(old).or(() -> joinLastShard(old)).or(() -> forget(old)).stream()).findFirst();
+                .flatMap(old -> follow(old).or(() -> joinLastShard(old)).or(() -> forget(old)).stream()).findFirst()
+                .or(() -> repairs && !recorded.predecessors().isEmpty() ? joinUnderReplicatedShard() : Optional.empty());
     }
 
     private Optional<Decision> follow(NodeId old) {
@@ -215,6 +216,16 @@ public final class Succession {
                 .filter(primary -> primary.voter() && primary.reachable() && !primary.slots().intersects(shard()))
                 .map(primary -> Decisions.replicate(s, node.id(), primary.id(), s.awayWithoutTarget(), Set.of(node.id()),
                         Reason.TakingItsPlace, node.name() + " becomes a replica of " + primary.name() + ", as it was before its restart"));
+    }
+
+    private Optional<Decision> joinUnderReplicatedShard() {
+        Member node = s.target().orElseThrow();
+        if (!isEmpty(node) || recorded.isNamed() || s.lent().contains(node.id()) || !s.guests().isEmpty()) {
+            return Optional.empty();
+        }
+        return new UnderReplicatedShard(s.view(), recorded.placement()).primaryFor(node)
+                .map(primary -> Decisions.replicate(s, node.id(), primary.id(), s.awayWithoutTarget(), Set.of(node.id()),
+                        Reason.TakingItsPlace, node.name() + " becomes a replica of " + primary.name() + ", whose shard lacks one"));
     }
 
     private Optional<Decision> forget(NodeId old) {

@@ -20,6 +20,7 @@ import dev.redismaintenance.operator.simulation.world.WatchedCluster;
 import dev.redismaintenance.server.ServerException;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -364,6 +365,51 @@ class DeletionsTest {
         workloads.repair("cache-3");
 
         awaitRestore();
+    }
+
+    private void replaceAfterCrash(List<String> pods) {
+        for (String pod : pods) {
+            workloads.crash(pod, SimulatedStatefulSets.Crash.CONTAINER_ENDS);
+            namespace.seconds(30);
+            namespace.pods.withoutVolume(pod);
+        }
+        for (String pod : pods) {
+            assertEquals(1, delete(pod).calls());
+            workloads.repair(pod);
+        }
+        namespace.within(
+                300, "the maintenances end", () -> namespace.kubernetes.names().isEmpty());
+        namespace.seconds(20);
+    }
+
+    @Test
+    void the_empty_successor_of_a_failed_and_replaced_primary_joins_its_shard() {
+        replaceAfterCrash(List.of("cache-0"));
+
+        assertEquals(Optional.of("cache-3"), cluster.servers.primaryOf("cache-0"));
+        assertTrue(cluster.servers.inSync("cache-0"));
+    }
+
+    @Test
+    void the_empty_successors_of_two_replaced_primaries_give_both_shards_a_replica() {
+        replaceAfterCrash(List.of("cache-0", "cache-1"));
+
+        assertEquals(
+                List.of("cache-3", "cache-4"),
+                Stream.of("cache-0", "cache-1")
+                        .flatMap(pod -> cluster.servers.primaryOf(pod).stream())
+                        .sorted()
+                        .toList());
+    }
+
+    @Test
+    void the_empty_successor_of_a_crashed_spare_is_a_spare() {
+        start(Topology.of(3, 1, 1), Flavour.VALKEY_9, Timing.PROMPT);
+
+        replaceAfterCrash(List.of("cache-6"));
+
+        assertTrue(cluster.servers.isMember("cache-6"));
+        assertEquals(Optional.empty(), cluster.servers.primaryOf("cache-6"));
     }
 
     @Test

@@ -50,6 +50,23 @@ final class DeletionSteps {
         require(!cluster.id(shard.replica()).equals(id), shard.replica() + " has kept its disk");
     }
 
+    void replacedPrimary() {
+        cluster.with("OPTIONS", "--enable-debug-command yes");
+        Shard shard = protectedShard();
+        cluster.shell(shard.primary(), "valkey-cli debug sleep 120 >/dev/null 2>&1 &");
+        Polling.untilNothing(
+                "the election of " + shard.replica(),
+                RestraintRun.TIMEOUT,
+                () -> Optional.of("not yet")
+                        .filter(text -> cluster.slots(shard.replica()).isEmpty()));
+        kubectl("delete", "persistentvolumeclaim", "data-" + shard.primary(), "--wait=false");
+        requireSilence(kubectl("delete", "pod", shard.primary()));
+        run.finish();
+        require(
+                cluster.keys(shard.primary()) == cluster.keys(shard.replica()),
+                shard.primary() + " is no copy of " + shard.replica());
+    }
+
     void unsavedLastCopy() {
         String pod = protectedLastCopy();
         requireRefusal(pod, "does not save its keys", "Evict the pod");

@@ -32,6 +32,7 @@ enum RestraintCase {
     BOTH_COPIES(run -> new DeletionSteps(run).bothCopies()),
     COPYING_REPLICA(run -> new DeletionSteps(run).copyingReplica()),
     REPLACED_DISK(run -> new DeletionSteps(run).replacedDisk()),
+    REPLACED_PRIMARY(run -> new DeletionSteps(run).replacedPrimary()),
     UNSAVED_LAST_COPY(run -> new DeletionSteps(run).unsavedLastCopy()),
     SAVED_LAST_COPIES(run -> new DeletionSteps(run).savedLastCopies()),
     HANGING_SERVER(run -> new DeletionSteps(run).hangingLastCopy()),
