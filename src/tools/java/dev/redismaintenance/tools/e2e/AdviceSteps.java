@@ -134,7 +134,7 @@ record AdviceSteps(HoldSteps steps) {
         cluster().protect();
         verdict("Drainable", "InsufficientCapacity");
         Eviction.REAL.refusal(cluster().pod(0));
-        Advice.follow(held("To set allowKeyLoss"));
+        Advice.follow(held("set allowKeyLoss: Evict. Run: kubectl patch"));
         steps.evict(cluster().pod(0));
         steps.awaitNoMaintenance();
     }
