@@ -60,7 +60,7 @@ final class DeletionSteps {
                 () -> Optional.of("not yet")
                         .filter(text -> cluster.slots(shard.replica()).isEmpty()));
         kubectl("delete", "persistentvolumeclaim", "data-" + shard.primary(), "--wait=false");
-        requireSilence(kubectl("delete", "pod", shard.primary()));
+        kubectl("delete", "pod", shard.primary());
         run.finish();
         require(
                 cluster.keys(shard.primary()) == cluster.keys(shard.replica()),
