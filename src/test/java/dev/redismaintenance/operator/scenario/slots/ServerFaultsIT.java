@@ -172,8 +172,11 @@ class ServerFaultsIT {
             scene.maintenances.on("patch", POD);
             scene.maintenances.awaitReady("patch", Reason.InMaintenance);
             assertTrue(scene.steps().contains("Handover"), scene.steps()::toString);
-            scene.awaitThat(
-                    "the replica is in sync", () -> loading.info("replication").contains("master_link_status:up"));
+            // Once it has its copy, the operator may also choose this replica as the new primary.
+            scene.awaitThat("the replica is in sync, or has taken over", () -> {
+                String replication = loading.info("replication");
+                return replication.contains("master_link_status:up") || replication.contains("role:master");
+            });
             loading.readonly();
             scene.awaitThat("the replica has the write", () -> "written during the copy".equals(loading.get(key)));
         }
