@@ -24,6 +24,8 @@ spec:
       expression: >-
         oldObject != null && has(oldObject.spec.giveUpWhenRefused) && oldObject.spec.giveUpWhenRefused
         && !(has(oldObject.status) && has(oldObject.status.since)) && object.spec != oldObject.spec
+    - { name: evicts, expression: "has(object.spec.evictPods) ? object.spec.evictPods : 'WhenNeeded'" }
+    - { name: evicted, expression: "oldObject != null && has(oldObject.spec.evictPods) ? oldObject.spec.evictPods : 'WhenNeeded'" }
     - name: automatic
       expression: >-
         has(object.metadata.labels) && 'redis-maintenance.dev/automatic' in object.metadata.labels
@@ -43,6 +45,12 @@ spec:
         || authorizer.group('').resource('nodes').name(object.spec.nodeName).check('patch').allowed()
       reason: Forbidden
       message: "spec.nodeName cordons the worker: whoever sets it, switches it on, or changes it before it has begun with giveUpWhenRefused, needs the verb patch on that Node; or name single pods with podName"
+    # the operator evicts with its own permissions, also on the way back, and deletes a pod whose budget keeps refusing
+    - expression: >-
+        !has(object.spec.nodeName) || oldObject == null || variables.evicts == 'Never' || variables.evicts == variables.evicted
+        || authorizer.group('').resource('nodes').name(object.spec.nodeName).check('patch').allowed()
+      reason: Forbidden
+      message: "spec.evictPods has pods evicted: whoever changes it, except to Never, needs the verb patch on that Node"
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding

@@ -76,7 +76,8 @@ public final class Children {
     public static boolean ownedBy(NodeMaintenance child, NodeMaintenance owner) {
         return !MaintenanceIntent.hasNodeName(child)
                 && Optional.ofNullable(child.getMetadata().getOwnerReferences()).orElse(List.of()).stream()
-                .filter(o -> Boolean.TRUE.equals(o.getController())).map(OwnerReference::getUid).anyMatch(owner.getMetadata().getUid()::equals);
+                .filter(o -> Boolean.TRUE.equals(o.getController()) && owner.getKind().equals(o.getKind()))
+                .map(OwnerReference::getUid).anyMatch(owner.getMetadata().getUid()::equals);
     }
 
     /** Returns whether the owner has created it, and it has no owner reference any more. */
