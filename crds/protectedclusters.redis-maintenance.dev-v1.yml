@@ -176,6 +176,10 @@ spec:
                     name:
                       description: "Name of the controller."
                       type: "string"
+                    placement:
+                      description: "The last value of the annotation placement, which\
+                        \ lasts if that is removed."
+                      type: "string"
                   required:
                   - "name"
                   type: "object"

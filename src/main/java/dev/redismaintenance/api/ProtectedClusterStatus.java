@@ -106,7 +106,10 @@ public record ProtectedClusterStatus(
             String annotatedUid,
 
             @JsonPropertyDescription("True if the StatefulSet was recreated without the annotation.")
-            Boolean inherited) {}
+            Boolean inherited,
+
+            @JsonPropertyDescription("The last value of the annotation placement, which lasts if that is removed.")
+            String placement) {}
 
     /** The state of the placement repair, whose steps let the cluster survive the loss of any one worker or zone. */
     @JsonInclude(JsonInclude.Include.NON_EMPTY)

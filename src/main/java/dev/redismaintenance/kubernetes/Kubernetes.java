@@ -138,6 +138,14 @@ public interface Kubernetes extends Machines {
     /** What a StatefulSet's own annotation {@link PodReader#CONNECTION} says; not that of its pod template. */
     Optional<String> connectionOf(String namespace, String statefulSet) throws KubernetesException;
 
+    /** Returns that annotation of a StatefulSet and of its pod template. */
+    default List<String> connectionsOf(String namespace, String statefulSet) throws KubernetesException {
+        return connectionOf(namespace, statefulSet).stream().toList();
+    }
+
+    /** Returns whether the Secret exists, and has the label {@link PodReader#CONNECTION} that allows it for all pods of its namespace. */
+    boolean isConnectionSecret(String namespace, String name) throws KubernetesException;
+
     /** Returns the same as {@link #connectionOf}, or what that has returned in the last ten seconds. */
     default Optional<String> recentConnectionOf(String namespace, String statefulSet) throws KubernetesException {
         return connectionOf(namespace, statefulSet);

@@ -1,5 +1,7 @@
 package dev.redismaintenance.kubernetes;
 
+import dev.redismaintenance.api.ProtectedClusterStatus;
+import dev.redismaintenance.cluster.pod.PlacementMode;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.pod.Reach;
 import java.util.Comparator;
@@ -14,7 +16,9 @@ import java.util.Optional;
  *     predecessor
  * @param connection the StatefulSet's annotation with the connection settings. A change of it triggers a new check
  * @param pods sorted by name
- * @param placement the value of the placement annotation on the StatefulSet, its pods or its namespace
+ * @param placement the value of the placement annotation on the StatefulSet, its pods or its namespace, or else
+ *     its last value
+ * @param removed the names of the annotations that were removed, and still count
  */
 public record OptedInWorkload(
         String name,
@@ -22,7 +26,8 @@ public record OptedInWorkload(
         boolean inherited,
         Optional<String> connection,
         List<PodFacts> pods,
-        Optional<String> placement) {
+        Optional<String> placement,
+        List<String> removed) {
 
     public OptedInWorkload(
             String name,
@@ -30,11 +35,25 @@ public record OptedInWorkload(
             boolean inherited,
             Optional<String> connection,
             List<PodFacts> pods) {
-        this(name, annotatedUid, inherited, connection, pods, Optional.empty());
+        this(name, annotatedUid, inherited, connection, pods, Optional.empty(), List.of());
     }
 
     public OptedInWorkload {
         pods = List.copyOf(pods);
+        removed = List.copyOf(removed);
+    }
+
+    /** Returns what the ProtectedCluster records, so that the opt-in outlasts its annotations. */
+    public ProtectedClusterStatus.Workload record() {
+        return new ProtectedClusterStatus.Workload(
+                name,
+                annotatedUid.orElse(null),
+                inherited ? true : null,
+                placement
+                        .flatMap(PlacementMode::of)
+                        .filter(mode -> mode != PlacementMode.KEEP)
+                        .map(PlacementMode::text)
+                        .orElse(null));
     }
 
     /**

@@ -17,11 +17,6 @@ public interface ProtectedClusterApi {
 
     List<OptedInWorkload> workloads(String namespace);
 
-    /**
-     * Returns the workloads that a ProtectedCluster lists and that still run, but have lost their opt-in annotation.
-     */
-    List<OptedInWorkload> formerWorkloads(String namespace);
-
     List<StoredProtectedCluster> reports(String namespace);
 
     /** @throws KubernetesException with a conflict if a ProtectedCluster of this name already exists */

@@ -120,6 +120,19 @@ public record PodFacts(String name, String uid, Optional<String> ip, Optional<St
         return reach.controller().isPresent() && reach.controller().equals(other.reach.controller());
     }
 
+    /**
+     * Returns the StatefulSet that has created the pod. Any pod can name a StatefulSet as its owner, so the pod's name must also be
+     * that of the StatefulSet with an ordinal.
+     */
+    public Optional<String> ownStatefulSet() {
+        return reach.statefulSet().filter(this::isNamedAfter);
+    }
+
+    /** Returns whether the pod has a name that this StatefulSet gives to its pods. */
+    public boolean isNamedAfter(String statefulSet) {
+        return name.startsWith(statefulSet + "-") && name.substring(statefulSet.length() + 1).matches("\\d+");
+    }
+
     /** One of its IPs is this. */
     public boolean at(String host) {
         return ip.filter(host::equals).isPresent() || reach.ips().contains(host);

@@ -25,7 +25,7 @@ public record Reach(List<String> ips, Optional<Controller> controller, Listening
                     Optional<Instant> started, Optional<String> astray, Optional<String> instance,
                     Optional<String> standstill, boolean automatic, boolean ignored, List<PasswordSource> passwords,
         boolean restartsWithData, ServerContainer container,
-        Optional<String> placement) {
+        Optional<String> placement, ImmutablePodSpec immutable) {
     public static final Reach UNKNOWN = new Reach(List.of(), Optional.empty(), Listening.UNSAID);
 
     public Reach {
@@ -50,7 +50,7 @@ public record Reach(List<String> ips, Optional<Controller> controller, Listening
     public Reach(List<String> ips, Optional<Controller> controller, Listening listening, boolean ofMachine, Optional<Instant> started,
                  Optional<String> astray, Optional<String> instance, Optional<String> standstill, boolean automatic, boolean ignored) {
         this(ips, controller, listening, ofMachine, started, astray, instance, standstill, automatic, ignored, List.of(), false,
-                ServerContainer.UNKNOWN, Optional.empty());
+                ServerContainer.UNKNOWN, Optional.empty(), ImmutablePodSpec.UNKNOWN);
     }
 
     /** Returns the name of the StatefulSet that controls the pod. */
@@ -60,7 +60,7 @@ public record Reach(List<String> ips, Optional<Controller> controller, Listening
 
     Reach astray(String name) {
         return new Reach(ips, controller, listening, ofMachine, started, Optional.of(name), instance, standstill, automatic, ignored,
-                passwords, restartsWithData, container, placement);
+                passwords, restartsWithData, container, placement, immutable);
     }
 
     /** @param statefulSet Kubernetes' own; others may have the same kind */

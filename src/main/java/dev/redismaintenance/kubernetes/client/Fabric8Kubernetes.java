@@ -84,6 +84,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** {@link Kubernetes} with the fabric8 client. */
 public final class Fabric8Kubernetes extends Fabric8Machines implements Kubernetes {
@@ -424,6 +425,18 @@ public final class Fabric8Kubernetes extends Fabric8Machines implements Kubernet
     @Override
     public Optional<String> connectionOf(String namespace, String statefulSet) throws KubernetesException {
         return factsOf(namespace, statefulSet).flatMap(StatefulSetFacts::connection);
+    }
+
+    @Override
+    public List<String> connectionsOf(String namespace, String statefulSet) throws KubernetesException {
+        return factsOf(namespace, statefulSet).stream()
+                .flatMap(facts -> Stream.concat(facts.connection().stream(), facts.templateConnection().stream())).toList();
+    }
+
+    @Override
+    public boolean isConnectionSecret(String namespace, String name) throws KubernetesException {
+        return ApiCalls.get("secrets", client.secrets().inNamespace(namespace).withName(name))
+                .map(secret -> secret.getMetadata().getLabels().get(PodReader.CONNECTION)).filter("true"::equals).isPresent();
     }
 
     @Override

@@ -67,13 +67,9 @@ public final class Fabric8ProtectedClusterApi implements ProtectedClusterApi {
                         all.inherited(),
                         all.connection(),
                         all.pods().stream().map(this::withCordon).toList(),
-                        all.placement()))
+                        all.placement(),
+                        all.removed()))
                 .toList();
-    }
-
-    @Override
-    public List<OptedInWorkload> formerWorkloads(String namespace) {
-        return informers.optIns().formerWorkloads(namespace);
     }
 
     /**

@@ -107,8 +107,9 @@ public record InformerPodsAndWorkers(Informers informers, Set<String> removalTai
                 && informers.pods().get(namespace, name).isEmpty()
                 && informers
                         .statefulSet(namespace, name.substring(0, ordinal))
-                        .filter(set -> set.keeps(name) && (set.automatic() || set.says(true)))
-                        .isPresent();
+                        .filter(set -> set.keeps(name))
+                        .isPresent()
+                && informers.optIns().hasOptedIn(namespace, name.substring(0, ordinal));
     }
 
     /**
@@ -122,7 +123,7 @@ public record InformerPodsAndWorkers(Informers informers, Set<String> removalTai
         return informers
                 .statefulSet(namespace, name)
                 .map(set -> set.keeps(pod.name()) && !set.recreates())
-                .orElseGet(() -> informers.optIns().inherits(namespace, name));
+                .orElseGet(() -> informers.optIns().hasOptedIn(namespace, name));
     }
 
     @Override

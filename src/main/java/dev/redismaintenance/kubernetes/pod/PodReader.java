@@ -60,7 +60,7 @@ public final class PodReader {
                 server.started() ? Optional.empty() : UnreadyCause.of(pod), AutomaticOptIn.of(pod.getMetadata().getAnnotations()),
                 "true".equals(orEmpty(pod.getMetadata().getAnnotations()).get(IGNORE)), PasswordReader.read(pod.getSpec()),
                 server.restartsWithData(), ServerContainerReader.read(pod, server),
-                PlacementAnnotation.value(pod.getMetadata()));
+                PlacementAnnotation.value(pod.getMetadata()), ImmutablePodSpecReader.read(pod.getSpec()));
     }
 
     public static Optional<Reach.Controller> controller(Pod pod) {

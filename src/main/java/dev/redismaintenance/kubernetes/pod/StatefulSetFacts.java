@@ -4,7 +4,6 @@ import dev.redismaintenance.cluster.pod.PasswordSource;
 import dev.redismaintenance.cluster.pod.UpdatePlan;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.apps.StatefulSetSpec;
-import io.fabric8.kubernetes.api.model.apps.StatefulSetStatus;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -18,7 +17,6 @@ import java.util.Optional;
  * @param passwords the Secret keys from which the present pod template may take the Redis password
  * @param recreates whether an update stops all pods at once (strategy Recreate)
  * @param deleted whether the StatefulSet is being deleted
- * @param changesPods whether the controller still has to replace or remove pods to reach the present spec
  * @param placement the value of the {@link PlacementAnnotation} on the StatefulSet, or else in its pod template
  */
 public record StatefulSetFacts(
@@ -29,10 +27,10 @@ public record StatefulSetFacts(
         int replicas,
         Optional<UpdatePlan> update,
         Optional<String> connection,
+        Optional<String> templateConnection,
         List<PasswordSource> passwords,
         boolean recreates,
         boolean deleted,
-        boolean changesPods,
         Optional<String> placement) {
     public static StatefulSetFacts of(StatefulSet set) {
         Optional<StatefulSetSpec> spec = Optional.ofNullable(set.getSpec());
@@ -47,35 +45,18 @@ public record StatefulSetFacts(
                 UpdatePlanReader.read(set),
                 Optional.ofNullable(set.getMetadata().getAnnotations()).map(all -> all.get(PodReader.CONNECTION)),
                 spec.map(StatefulSetSpec::getTemplate)
+                        .map(template -> template.getMetadata())
+                        .map(metadata -> metadata.getAnnotations())
+                        .map(all -> all.get(PodReader.CONNECTION)),
+                spec.map(StatefulSetSpec::getTemplate)
                         .map(template -> template.getSpec())
                         .map(PasswordReader::read)
                         .orElse(List.of()),
                 UpdatePlanReader.recreates(set),
                 set.getMetadata().getDeletionTimestamp() != null,
-                changesPods(set),
                 PlacementAnnotation.value(set.getMetadata())
                         .or(() -> spec.map(StatefulSetSpec::getTemplate)
                                 .flatMap(template -> PlacementAnnotation.value(template.getMetadata()))));
-    }
-
-    /**
-     * Returns whether the StatefulSet controller still has to replace or remove pods. That is assumed while
-     * {@code observedGeneration} is outdated, because the controller deletes the first pod before it updates the status
-     * ({@code performUpdate}).
-     */
-    private static boolean changesPods(StatefulSet set) {
-        Optional<StatefulSetStatus> status = Optional.ofNullable(set.getStatus());
-        long generation = Objects.requireNonNullElse(set.getMetadata().getGeneration(), 0L);
-        int wanted = UpdatePlanReader.replicas(set);
-        int toUpdate = UpdatePlanReader.read(set)
-                .filter(UpdatePlan::rolling)
-                .map(plan -> wanted - plan.partition())
-                .orElse(0);
-        return status.map(StatefulSetStatus::getObservedGeneration)
-                        .filter(observed -> observed < generation)
-                        .isPresent()
-                || status.map(StatefulSetStatus::getReplicas).orElse(0) > wanted
-                || status.map(StatefulSetStatus::getUpdatedReplicas).orElse(0) < toUpdate;
     }
 
     /** Returns whether the opt-in annotation, on the StatefulSet or else in its pod template, has this value. */

@@ -1,11 +1,14 @@
 package dev.redismaintenance.kubernetes.watch;
 
 import dev.redismaintenance.api.ProtectedClusterStatus;
+import dev.redismaintenance.cluster.pod.PlacementMode;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.kubernetes.OptedInWorkload;
 import dev.redismaintenance.kubernetes.PlacementRepairRequest;
 import dev.redismaintenance.kubernetes.StoredProtectedCluster;
+import dev.redismaintenance.kubernetes.pod.AutomaticOptIn;
 import dev.redismaintenance.kubernetes.pod.StatefulSetFacts;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -21,12 +24,9 @@ import java.util.stream.Stream;
  * Tells from the caches which pods have opted in to automatic maintenance. A pod opts in by its own annotation, or by
  * the annotation of its StatefulSet or its namespace.
  *
- * <p>An opt-in outlasts the annotation in two cases. If a StatefulSet is deleted without its pods, those pods and the
- * next StatefulSet of the same name inherit the opt-in. If a StatefulSet loses the annotation, it keeps the opt-in
- * while it is still replacing or removing pods.
- *
- * <p>For both cases, the ProtectedCluster records the UID of the StatefulSet that had the annotation. That record
- * survives a restart of the operator, and needs no change to the user's objects.
+ * <p>An opt-in lasts until an annotation says "false", because a deployment tool can remove an annotation that a
+ * person has set. The same holds for the annotation {@code placement}. The ProtectedCluster records both for each
+ * workload. That record survives a restart of the operator, and needs no change to the user's objects.
  */
 public final class OptInResolver {
     private final PodCache pods;
@@ -49,17 +49,15 @@ public final class OptInResolver {
         return byWorkload(namespace, pod) || byNamespace(namespace, pod);
     }
 
-    /** Returns whether the pod or its StatefulSet has opted in. */
+    /** Returns whether the pod or its workload has opted in. */
     public boolean byWorkload(String namespace, PodFacts pod) {
-        boolean orphan = pod.reach().controller().isEmpty();
         return pod.reach().automatic()
                 || pod.reach()
                         .statefulSet()
-                        .filter(set -> hasOptedIn(namespace, set))
+                        .flatMap(set -> sets.get(namespace, set))
+                        .filter(StatefulSetFacts::automatic)
                         .isPresent()
-                || (orphan
-                        && record(namespace, OptedInWorkload.nameOf(pod)).isPresent()
-                        && hasOptedIn(namespace, OptedInWorkload.nameOf(pod)));
+                || (lasting(namespace, OptedInWorkload.nameOf(pod)).isPresent() && !pods.hasOptedOut(namespace, pod));
     }
 
     /**
@@ -67,11 +65,10 @@ public final class OptInResolver {
      * servers, because the webhook must not hold the application pods of the namespace.
      */
     public boolean byNamespace(String namespace, PodFacts pod) {
-        return namespaces
-                        .get("", namespace)
-                        .flatMap(NamespaceAnnotations::automatic)
-                        .orElse(false)
-                && pods.looksLikeServer(namespace, pod);
+        return choiceOf(namespace).orElse(false)
+                && pod.reach().immutable().runsServer()
+                && !pods.hasOptedOut(namespace, pod)
+                && !hasOptedOut(namespace, OptedInWorkload.nameOf(pod));
     }
 
     /** Returns whether a ProtectedCluster lists the pod's workload. */
@@ -86,84 +83,73 @@ public final class OptInResolver {
                 .findFirst();
     }
 
-    private boolean hasOptedIn(String namespace, String set) {
-        return sets.get(namespace, set).filter(StatefulSetFacts::automatic).isPresent()
-                || inherits(namespace, set)
-                || finishesUpdate(namespace, set);
+    /** Returns whether the StatefulSet has opted in. It need not exist, if a later one of this name would inherit that. */
+    public boolean hasOptedIn(String namespace, String set) {
+        Optional<StatefulSetFacts> present = sets.get(namespace, set);
+        return present.filter(facts -> facts.says(true)).isPresent()
+                || lasting(namespace, set)
+                        .filter(record -> present.isPresent() || record.annotatedUid() != null)
+                        .isPresent();
     }
 
-    /**
-     * Returns whether the StatefulSet had the annotation and is still replacing or removing pods. A deployment tool
-     * that overwrites the StatefulSet can drop the annotation and change the pod template in one write. The rolling
-     * update that follows must still be protected.
-     */
-    private boolean finishesUpdate(String namespace, String set) {
-        return sets.get(namespace, set)
-                .filter(facts -> facts.changesPods() && !facts.says(false))
-                .flatMap(facts -> record(namespace, set)
-                        .filter(earlier -> earlier.annotatedUid().equals(facts.uid())))
-                .isPresent();
+    private boolean hasOptedOut(String namespace, String set) {
+        return sets.get(namespace, set).filter(facts -> facts.says(false)).isPresent();
+    }
+
+    private Optional<Boolean> choiceOf(String namespace) {
+        return namespaces.get("", namespace).flatMap(NamespaceAnnotations::automatic);
     }
 
     private Stream<ProtectedClusterStatus.Workload> records(String namespace) {
-        return reports.in(namespace).values().stream()
-                .flatMap(report -> report.workloads().stream())
-                .filter(workload -> workload.annotatedUid() != null);
+        return reports.in(namespace).values().stream().flatMap(report -> report.workloads().stream());
     }
 
-    private Optional<ProtectedClusterStatus.Workload> record(String namespace, String set) {
-        return records(namespace)
-                .filter(workload -> workload.name().equals(set))
-                .findFirst();
+    private Optional<ProtectedClusterStatus.Workload> record(String namespace, String workload) {
+        return records(namespace).filter(one -> one.name().equals(workload)).findFirst();
     }
 
     /**
-     * Looks for a deleted StatefulSet of this name that had opted in, and returns its entry in the ProtectedCluster's
-     * status. A recreated StatefulSet inherits that opt-in, unless it sets the annotation itself, to "true" or "false".
+     * Returns the record of an opt-in that no annotation has ended. An opt-in by the namespace or by single pods counts
+     * only when those annotations are gone, because until then they say which pods are meant.
      */
-    private Optional<ProtectedClusterStatus.Workload> inheritance(String namespace, String set) {
-        Optional<StatefulSetFacts> present = sets.get(namespace, set);
-        if (present.filter(facts -> facts.says(true) || facts.says(false)).isPresent()) {
-            return Optional.empty();
-        }
-        return record(namespace, set)
-                .filter(earlier -> !present.map(StatefulSetFacts::uid).equals(Optional.of(earlier.annotatedUid())));
+    private Optional<ProtectedClusterStatus.Workload> lasting(String namespace, String workload) {
+        return record(namespace, workload)
+                .filter(_ -> !hasOptedOut(namespace, workload))
+                .filter(record -> record.annotatedUid() != null
+                        || (choiceOf(namespace).isEmpty() && !hasAnnotatedPod(namespace, workload)));
     }
 
-    /**
-     * Returns whether a StatefulSet of this name inherits the opt-in of a deleted StatefulSet. The inheriting
-     * StatefulSet need not exist yet.
-     */
-    public boolean inherits(String namespace, String set) {
-        return inheritance(namespace, set).isPresent();
+    private boolean hasAnnotatedPod(String namespace, String workload) {
+        return pods.in(namespace).stream()
+                .anyMatch(pod -> pod.reach().automatic() && OptedInWorkload.nameOf(pod).equals(workload));
     }
 
     /** Returns the names of the StatefulSets that have opted in, by namespace. */
     public Map<String, Set<String>> optedInStatefulSets() {
         Map<String, Set<String>> asking = new HashMap<>(sets.names(StatefulSetFacts::automatic));
         for (String namespace : reportedNamespaces()) {
-            setsWithInheritedOptIn(namespace)
+            recordedSets(namespace)
                     .forEach(set -> asking.computeIfAbsent(namespace, none -> new HashSet<>())
                             .add(set));
         }
         return asking;
     }
 
-    private List<String> setsWithInheritedOptIn(String namespace) {
+    private List<String> recordedSets(String namespace) {
         return records(namespace)
                 .map(ProtectedClusterStatus.Workload::name)
-                .filter(set -> inherits(namespace, set) || finishesUpdate(namespace, set))
+                .filter(set -> hasOptedIn(namespace, set))
                 .toList();
     }
 
     /**
-     * Returns the names of the pods that have opted in by their own annotation, by their namespace, or as orphans of a
-     * StatefulSet that had opted in. The result is grouped by namespace.
+     * Returns the names of the pods that have opted in by their own annotation, by their namespace, or by the record
+     * of a workload that is no StatefulSet. The result is grouped by namespace.
      */
     public Map<String, Set<String>> optedInPods() {
         Map<String, Set<String>> asking =
                 new HashMap<>(pods.names(pod -> pod.reach().automatic()));
-        pods.names(pod -> pod.reach().controller().isEmpty())
+        pods.names(pod -> pod.reach().statefulSet().isEmpty())
                 .forEach((namespace, names) -> names.stream()
                         .filter(name -> pods.get(namespace, name)
                                 .filter(pod -> byWorkload(namespace, pod))
@@ -193,44 +179,22 @@ public final class OptInResolver {
     /** Returns the workloads that have opted in, sorted by name. A StatefulSet counts also while it has no pod. */
     public List<OptedInWorkload> workloads(String namespace) {
         Map<String, List<PodFacts>> byName = pods.in(namespace).stream()
-                .filter(pod -> covers(namespace, pod))
+                .filter(pod -> covers(namespace, pod) && !claimsForeignSet(namespace, pod))
                 .sorted(Comparator.comparing(PodFacts::name))
                 .collect(Collectors.groupingBy(OptedInWorkload::nameOf, TreeMap::new, Collectors.toList()));
         sets.in(namespace).entrySet().stream()
                 .filter(set -> set.getValue().automatic())
                 .forEach(set -> byName.putIfAbsent(set.getKey(), List.of()));
-        setsWithInheritedOptIn(namespace).forEach(set -> byName.putIfAbsent(set, List.of()));
+        recordedSets(namespace).forEach(set -> byName.putIfAbsent(set, List.of()));
         return byName.entrySet().stream()
                 .flatMap(workload -> workload(namespace, workload.getKey(), workload.getValue()).stream())
                 .toList();
     }
 
-    /**
-     * Returns the workloads that a ProtectedCluster lists and that still run, but have lost their opt-in. A workload
-     * that has opted out explicitly, with the value "false", is not returned.
-     */
-    public List<OptedInWorkload> formerWorkloads(String namespace) {
-        if (!namespaces
-                .get("", namespace)
-                .flatMap(NamespaceAnnotations::automatic)
-                .orElse(true)) {
-            return List.of();
-        }
-        Map<String, List<PodFacts>> byName = pods.in(namespace).stream()
-                .filter(pod -> !pod.terminating())
-                .sorted(Comparator.comparing(PodFacts::name))
-                .collect(Collectors.groupingBy(OptedInWorkload::nameOf));
-        return reports(namespace).stream()
-                .flatMap(report -> report.workloads().stream())
-                .map(ProtectedClusterStatus.Workload::name)
-                .filter(name -> byName.containsKey(name)
-                        && byName.get(name).stream()
-                                .noneMatch(pod -> covers(namespace, pod) || pods.hasOptedOut(namespace, pod)))
-                .filter(name -> sets.get(namespace, name)
-                        .filter(set -> set.says(false) || set.deleted())
-                        .isEmpty())
-                .map(name -> new OptedInWorkload(name, Optional.empty(), false, Optional.empty(), byName.get(name)))
-                .toList();
+    /** Someone who may patch one pod must not get another StatefulSet recorded, by naming it as the pod's owner. */
+    private boolean claimsForeignSet(String namespace, PodFacts pod) {
+        String name = OptedInWorkload.nameOf(pod);
+        return sets.get(namespace, name).isPresent() && !pod.isNamedAfter(name);
     }
 
     /**
@@ -262,23 +226,34 @@ public final class OptInResolver {
 
     private Optional<OptedInWorkload> workload(String namespace, String name, List<PodFacts> own) {
         Optional<StatefulSetFacts> set = sets.get(namespace, name);
-        Optional<ProtectedClusterStatus.Workload> earlier = inheritance(namespace, name);
-        Optional<String> connection = set.flatMap(StatefulSetFacts::connection);
-        if (earlier.isEmpty()) {
-            Optional<String> uid = set.filter(facts -> facts.says(true) || finishesUpdate(namespace, name))
-                    .map(StatefulSetFacts::uid);
-            return Optional.of(new OptedInWorkload(name, uid, false, connection, own, placement(namespace, name, own)));
+        Optional<String> annotatedUid = set.filter(facts -> facts.says(true)).map(StatefulSetFacts::uid);
+        Optional<ProtectedClusterStatus.Workload> earlier =
+                annotatedUid.isPresent() ? Optional.empty() : lasting(namespace, name);
+        Optional<String> earlierUid = earlier.map(ProtectedClusterStatus.Workload::annotatedUid);
+        boolean deleted = earlierUid.isPresent() && !earlierUid.equals(set.map(StatefulSetFacts::uid));
+        // A StatefulSet that was deleted with its pods passes nothing on.
+        boolean adopted = deleted && set.isPresent() && Boolean.TRUE.equals(earlier.get().inherited());
+        if (deleted && !adopted && own.stream().allMatch(PodFacts::terminating)) {
+            return Optional.empty();
         }
-        // The annotated StatefulSet of this name was deleted. Its opt-in lasts only while some of its pods still run,
-        // or once the ProtectedCluster records that a recreated StatefulSet has inherited the opt-in.
-        boolean adopted = set.isPresent() && Boolean.TRUE.equals(earlier.get().inherited());
+        Optional<String> placement = placement(namespace, name, own);
+        Optional<String> lastPlacement = record(namespace, name)
+                .map(ProtectedClusterStatus.Workload::placement)
+                .filter(_ -> placement.isEmpty());
+        List<String> removed = new ArrayList<>();
+        if (earlier.isPresent() && !deleted && !choiceOf(namespace).orElse(false)) {
+            removed.add(AutomaticOptIn.ANNOTATION);
+        }
+        if (lastPlacement.isPresent() && !deleted) {
+            removed.add(PlacementMode.ANNOTATION);
+        }
         return Optional.of(new OptedInWorkload(
-                        name,
-                        Optional.of(earlier.get().annotatedUid()),
-                        set.isPresent(),
-                        connection,
-                        own,
-                        placement(namespace, name, own)))
-                .filter(workload -> adopted || own.stream().anyMatch(pod -> !pod.terminating()));
+                name,
+                annotatedUid.or(() -> earlierUid),
+                deleted && set.isPresent(),
+                set.flatMap(StatefulSetFacts::connection),
+                own,
+                placement.or(() -> lastPlacement),
+                removed));
     }
 }

@@ -61,7 +61,6 @@ public final class PodCache {
             boolean avoidsOthers,
             boolean server,
             boolean atRisk,
-            boolean looksLikeServer,
             boolean optedOut,
             Map<String, String> labels) {}
 
@@ -129,16 +128,6 @@ public final class PodCache {
     /** Returns the pod, if it looks like Redis or a maintenance has asked for it. */
     public Optional<PodFacts> get(String namespace, String name) {
         return cache.get(namespace, name).filter(Entry::server).map(Entry::facts);
-    }
-
-    /**
-     * Returns whether the pod has the command or the port of a Redis server. For a pod that is no longer cached, only
-     * the command is still known.
-     */
-    boolean looksLikeServer(String namespace, PodFacts pod) {
-        return cache.get(namespace, pod.name())
-                .map(Entry::looksLikeServer)
-                .orElse(pod.reach().listening().server());
     }
 
     /** Returns whether the pod itself has the annotation {@code redis-maintenance.dev/automatic=false}. */
@@ -273,7 +262,6 @@ public final class PodCache {
                         avoidsOthers,
                         server,
                         AtRiskLabel.isOn(pod),
-                        RedisPodDetector.looksLikeServer(pod),
                         AutomaticOptIn.choice(pod.getMetadata()).equals(Optional.of(false)),
                         server ? Map.copyOf(Selectors.labels(pod)) : Map.of()))
                 : Optional.empty();

@@ -68,7 +68,9 @@ public record ConnectionChoice(ConnectionSpec spec, Optional<String> source, Str
     private static Said annotated(Kubernetes kubernetes, String namespace, List<PodFacts> speakers) throws KubernetesException, InvalidConnection {
         for (PodFacts pod : speakers) {
             if (pod.connection().isPresent()) {
-                return said("pod " + pod.name(), pod.connection().get());
+                Said said = said("pod " + pod.name(), pod.connection().get());
+                new NamedSecretPolicy(kubernetes, namespace).requireAllowed(pod, said.spec().orElseThrow());
+                return said;
             }
         }
         List<String> owners = speakers.stream().flatMap(p -> p.reach().controller().stream()).filter(Reach.Controller::statefulSet)

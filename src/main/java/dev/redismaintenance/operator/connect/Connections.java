@@ -15,9 +15,9 @@ import java.util.stream.Collectors;
  * password is used at the next one.
  */
 public final class Connections {
-    private static final String CA = "ca.crt";
+    static final String CA = "ca.crt";
     private static final String CERT = "tls.crt";
-    private static final String KEY = "tls.key";
+    static final String KEY = "tls.key";
     private static final String ANY_KEY = "set usernameKey and passwordKey to the names of its keys";
     private static final String BYTE_ORDER_MARK = "\uFEFF";
 

@@ -26,4 +26,9 @@ public interface LoginStrategy {
     default Endpoint used(PodFacts pod, Endpoint server) {
         return server;
     }
+
+    /** Returns a strategy that reads none of the pod's own Secrets. */
+    default LoginStrategy configuredOnly() {
+        return CONFIGURED;
+    }
 }

@@ -2,6 +2,7 @@ package dev.redismaintenance.operator.connect;
 
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.server.ConnectionSettings;
+import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /**
@@ -21,8 +22,9 @@ public final class PasswordFinder {
         this.acceptedTls = new AcceptedCredentials<>(nanoTime);
     }
 
-    public PodPasswordLogins in(String namespace) {
-        return new PodPasswordLogins(kubernetes, namespace, accepted, acceptedTls, nanoTime);
+    /** @param requested the connection settings of the NodeMaintenance, if it has any */
+    public PodPasswordLogins in(String namespace, Optional<RequestedConnection> requested) {
+        return new PodPasswordLogins(kubernetes, namespace, requested, accepted, acceptedTls, nanoTime);
     }
 
     /** Forgets the passwords and TLS keys that have not been used for {@link AcceptedCredentials#UNUSED}. */

@@ -39,10 +39,12 @@ public final class PodPasswordLogins {
     private final LongSupplier nanoTime;
     private final long began;
     private final SecretValues secrets;
+    private final PasswordRecipients recipients;
 
     PodPasswordLogins(
             Kubernetes kubernetes,
             String namespace,
+            Optional<RequestedConnection> requested,
             AcceptedCredentials<Login> accepted,
             AcceptedCredentials<ConnectionSettings.Tls> acceptedTls,
             LongSupplier nanoTime) {
@@ -53,10 +55,16 @@ public final class PodPasswordLogins {
         this.nanoTime = nanoTime;
         this.began = nanoTime.getAsLong();
         this.secrets = new SecretValues(kubernetes, namespace);
+        this.recipients = new PasswordRecipients(new NamedSecretPolicy(kubernetes, namespace), requested, accepted);
     }
 
     public LoginStrategy with(ConnectionChoice choice) {
-        return new PodCertificateLogins(new OwnLogins(choice), choice, secrets, acceptedTls, this::recipient);
+        return recipients.guard(
+                choice, new PodCertificateLogins(new OwnLogins(choice), choice, secrets, acceptedTls, this::recipient));
+    }
+
+    public PasswordRecipients recipients() {
+        return recipients;
     }
 
     private LoginAddressCheck recipient(PodFacts pod) {
@@ -69,6 +77,7 @@ public final class PodPasswordLogins {
      */
     public void requireSecretsRead() throws KubernetesException {
         secrets.requireRead();
+        recipients.requireRead();
     }
 
     /**
@@ -77,6 +86,11 @@ public final class PodPasswordLogins {
      */
     public static boolean explains(ServerException e) {
         return e.getCause() instanceof OwnPasswordFailed;
+    }
+
+    /** Returns a failure to log in whose message has the advice already. */
+    static ServerException explained(String message) {
+        return new ServerException(Kind.AuthenticationFailed, message, new OwnPasswordFailed());
     }
 
     private static final class OwnPasswordFailed extends Exception {
@@ -171,8 +185,7 @@ public final class PodPasswordLogins {
                 return withEach(logins)
                         .orElseThrow(() -> logins.diagnosis(server, refused)
                                 .filter(text -> e.kind() == Kind.AuthenticationFailed)
-                                .map(text ->
-                                        new ServerException(Kind.AuthenticationFailed, text, new OwnPasswordFailed()))
+                                .map(PodPasswordLogins::explained)
                                 .orElse(e));
             }
             return presentsClientCertificate() && logsInByCertificate(anonymous)

@@ -3,7 +3,6 @@ package dev.redismaintenance.operator.connect;
 import dev.redismaintenance.cluster.pod.PasswordSource;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.pod.TlsFiles;
-import dev.redismaintenance.cluster.pod.UpdatePlan;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import java.util.HashMap;
@@ -55,18 +54,10 @@ final class SecretValues {
     }
 
     /**
-     * Returns the password sources that the current template of the pod's StatefulSet has and the pod itself lacks. The
-     * pod's name must be the StatefulSet's name with an ordinal. Otherwise any pod could obtain these passwords by
-     * naming the StatefulSet as its owner.
+     * Returns the password sources that the current template of the pod's StatefulSet has and the pod itself lacks.
      */
     synchronized List<PasswordSource> ofTemplate(PodFacts pod) {
-        return pod
-                .reach()
-                .statefulSet()
-                .filter(set -> UpdatePlan.ordinal(pod.name())
-                        .filter(ordinal -> pod.name().equals(set + "-" + ordinal))
-                        .isPresent())
-                .stream()
+        return pod.ownStatefulSet().stream()
                 .flatMap(set -> templates.computeIfAbsent(set, this::template).stream())
                 .filter(source -> !pod.reach().passwords().contains(source))
                 .toList();

@@ -1,6 +1,5 @@
 package dev.redismaintenance.operator.observe;
 
-import dev.redismaintenance.api.ConnectionSpec;
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.node.NodeReport;
 import dev.redismaintenance.cluster.pod.PodFacts;
@@ -16,6 +15,8 @@ import dev.redismaintenance.operator.connect.PerPodConnectionChooser;
 import dev.redismaintenance.operator.connect.PodConnection;
 import dev.redismaintenance.operator.connect.PodPasswordLogins;
 import dev.redismaintenance.operator.memory.ServerAnswerCache;
+import dev.redismaintenance.operator.connect.RequestedConnection;
+import dev.redismaintenance.operator.resource.MaintenanceRequest;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Trouble;
 import dev.redismaintenance.server.ConnectionSettings;
@@ -92,15 +93,22 @@ public final class ClusterDiscovery {
         this.passwordFinder = new PasswordFinder(kubernetes, System::nanoTime);
     }
 
+    /** Returns the connection settings of the request, if it has any. */
+    static Optional<RequestedConnection> requestedBy(MaintenanceRequest request) {
+        return Optional.ofNullable(request.spec().getConnection())
+                .map(spec -> new RequestedConnection(
+                        spec, Optional.ofNullable(request.pod()), request.worker().isEmpty()));
+    }
+
     Found find(
             String namespace,
-            Optional<ConnectionSpec> requested,
+            Optional<RequestedConnection> requested,
             PodQuery first,
             Start start,
             ServerAnswerCache answers)
             throws KubernetesException {
         PodSearch search = new PodSearch(kubernetes, namespace, first);
-        PodPasswordLogins passwords = passwordFinder.in(namespace);
+        PodPasswordLogins passwords = passwordFinder.in(namespace, requested);
         Found found;
         do {
             Map<String, PodFacts> pods =
@@ -118,7 +126,7 @@ public final class ClusterDiscovery {
                 routes.requireRead();
             }
             found = new Found(pods, members, given.chosen(), given.invalid());
-        } while (search.widen(start.leads(found.members())));
+        } while (search.widen(start.leads(found.members())) || passwords.recipients().haveGrown());
         return found;
     }
 
@@ -127,9 +135,9 @@ public final class ClusterDiscovery {
      * it has demanded a password.
      */
     List<Reply> askEach(
-            String namespace, Optional<ConnectionSpec> requested, List<PodFacts> pods, ServerAnswerCache answers)
+            String namespace, Optional<RequestedConnection> requested, List<PodFacts> pods, ServerAnswerCache answers)
             throws KubernetesException {
-        PodPasswordLogins passwords = passwordFinder.in(namespace);
+        PodPasswordLogins passwords = passwordFinder.in(namespace, requested);
         Map<List<Object>, Settings> known = new HashMap<>();
         List<CompletableFuture<Reply>> replies = new ArrayList<>();
         for (PodFacts pod : pods) {
@@ -154,7 +162,8 @@ public final class ClusterDiscovery {
             return new Reply.NotAsked(given.invalid().get());
         }
         // With the annotation "ignore", the pod's owner forbids the operator to read the pod's own password.
-        LoginStrategy logins = pod.reach().ignored() ? LoginStrategy.CONFIGURED : passwords.with(given.chosen());
+        LoginStrategy all = passwords.with(given.chosen());
+        LoginStrategy logins = pod.reach().ignored() ? all.configuredOnly() : all;
         Endpoint place = new Endpoint(pod.ip().orElseThrow(), given.chosen().port(), given.values());
         try {
             return new Reply.Report(logins.ask(
@@ -168,10 +177,10 @@ public final class ClusterDiscovery {
         }
     }
 
-    private Settings settings(String namespace, Optional<ConnectionSpec> requested, List<PodFacts> pods)
+    private Settings settings(String namespace, Optional<RequestedConnection> requested, List<PodFacts> pods)
             throws KubernetesException {
         try {
-            ConnectionChoice chosen = ConnectionChoice.of(kubernetes, namespace, requested, pods);
+            ConnectionChoice chosen = ConnectionChoice.of(kubernetes, namespace, requested.map(RequestedConnection::spec), pods);
             return new Settings(chosen, new Connections(kubernetes).read(namespace, chosen), Optional.empty());
         } catch (InvalidConnection e) {
             Trouble invalid = new Trouble(Reason.ConnectionSettingsInvalid, e.getMessage());

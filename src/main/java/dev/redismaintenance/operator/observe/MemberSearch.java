@@ -489,7 +489,7 @@ final class MemberSearch {
             String why = q.pod().reach().standstill().map(words -> ": " + words).orElse("");
             return new Asked(Probe.silent(q.pod(), "its pod is not running" + why), first, route.chosen(), Optional.empty());
         }
-        LoginStrategy logins = q.stranger() && q.pod().reach().ignored() ? LoginStrategy.CONFIGURED : route.logins();
+        LoginStrategy logins = q.stranger() && q.pod().reach().ignored() ? route.logins().configuredOnly() : route.logins();
         Set<Endpoint> places = new LinkedHashSet<>();
         q.ports(route).forEach(p -> q.hosts().forEach(h -> places.add(route.to(h, p))));
         Optional<ServerException> error = Optional.empty();

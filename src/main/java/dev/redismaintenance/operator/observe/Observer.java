@@ -105,7 +105,7 @@ public final class Observer {
             ClusterSearch search = new ClusterSearch(request, all, sources.kubernetes().snapshots(request.namespace()),
                     sources.purpose() == PodMaintenanceObserver.Purpose.RELEASE);
             ClusterDiscovery.Found found = sources.discovery().find(request.namespace(),
-                    Optional.ofNullable(request.spec().getConnection()), search.recordedPods(), search, answers);
+                    ClusterDiscovery.requestedBy(request), search.recordedPods(), search, answers);
             ClusterObservation cluster = ClusterObservation.of(request, found, search.records(), search.recordedIds(found.members()),
                     namespace, now);
             clusters.add(cluster);

@@ -1,6 +1,5 @@
 package dev.redismaintenance.operator.observe;
 
-import dev.redismaintenance.api.ConnectionSpec;
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.node.NodeReport;
@@ -15,6 +14,7 @@ import dev.redismaintenance.kubernetes.PodQuery;
 import dev.redismaintenance.operator.connect.ConnectionChoice;
 import dev.redismaintenance.operator.connect.ConnectionDiagnosis;
 import dev.redismaintenance.operator.connect.PodPasswordLogins;
+import dev.redismaintenance.operator.connect.RequestedConnection;
 import dev.redismaintenance.operator.connect.UnlistedPodMessages;
 import dev.redismaintenance.operator.memory.ServerAnswerCache;
 import dev.redismaintenance.operator.resource.MaintenanceRequest;
@@ -438,10 +438,9 @@ public final class PodClassifier {
 
     private List<Answer> ask(MaintenanceRequest resource, List<PodFacts> pods, ServerAnswerCache round)
             throws KubernetesException {
-        Optional<ConnectionSpec> requested =
-                Optional.ofNullable(resource.spec().getConnection());
+        Optional<RequestedConnection> requested = ClusterDiscovery.requestedBy(resource);
         List<Answer> answers = ask(resource, requested, pods, round);
-        if (requested.map(ConnectionSpec::getPort).isEmpty()) {
+        if (requested.map(request -> request.spec().getPort()).isEmpty()) {
             return answers;
         }
         List<PodFacts> closed =
@@ -452,7 +451,7 @@ public final class PodClassifier {
     }
 
     private List<Answer> ask(
-            MaintenanceRequest resource, Optional<ConnectionSpec> requested, List<PodFacts> pods, ServerAnswerCache round)
+            MaintenanceRequest resource, Optional<RequestedConnection> requested, List<PodFacts> pods, ServerAnswerCache round)
             throws KubernetesException {
         List<ClusterDiscovery.Reply> replies =
                 discovery.askEach(resource.namespace(), requested, pods, round);

@@ -115,7 +115,11 @@ public final class AnnotationCheck {
         return switch (value.get()) {
             case "false" -> Optional.empty();
             case "true" -> Optional.of(ProtectionReason.AutomaticMaintenanceOff).filter(off -> !automatic);
-            default -> Optional.of(ProtectionReason.InvalidAnnotation);
+            // An earlier opt-in lasts, and its ProtectedCluster has the warning.
+            default ->
+                automatic && !kubernetes.asking(key.namespace(), List.of(pod)).isEmpty()
+                        ? Optional.empty()
+                        : Optional.of(ProtectionReason.InvalidAnnotation);
         };
     }
 

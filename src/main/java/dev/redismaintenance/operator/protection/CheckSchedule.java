@@ -64,7 +64,7 @@ final class CheckSchedule {
     CheckSchedule(String name, WorkloadGroup group, Instant now) {
         this.spread = Duration.ofSeconds(Math.floorMod(name.hashCode(), SPREAD_SECONDS));
         this.firstSeen = now;
-        this.seen = group.watched();
+        this.seen = group.workloads();
         this.repair = group.repair();
         this.lastChange = now;
         this.lastCheck = now;
@@ -77,10 +77,10 @@ final class CheckSchedule {
      * {@link #failed}.
      */
     synchronized boolean starts(WorkloadGroup group, Instant now) {
-        if (!group.watched().equals(seen)
+        if (!group.workloads().equals(seen)
                 || !group.repair().equals(repair)
                 || (hadReport && group.report().isEmpty())) {
-            seen = group.watched();
+            seen = group.workloads();
             repair = group.repair();
             changed(now);
         }

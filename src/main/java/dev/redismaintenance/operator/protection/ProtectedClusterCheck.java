@@ -73,7 +73,7 @@ public record ProtectedClusterCheck(
             if (scheduled.repair().change().isPresent()) {
                 return Result.POSTPONED;
             }
-            endProtection(namespace, scheduled.report().orElseThrow(), scheduled.former());
+            api.delete(namespace, scheduled.report().orElseThrow());
             return Result.DONE;
         }
         if (!confirming && mayWait && isChanging(namespace, scheduled.pods())) {
@@ -119,23 +119,7 @@ public record ProtectedClusterCheck(
     }
 
     List<WorkloadGroup> groups(String namespace) {
-        return WorkloadGroup.of(api.workloads(namespace), api.reports(namespace)).stream()
-                .map(group -> group.workloads().isEmpty() ? group.withFormer(api.formerWorkloads(namespace)) : group)
-                .toList();
-    }
-
-    /**
-     * Handles a ProtectedCluster whose workloads are no longer opted in. If the annotation was merely removed and the
-     * pods still run, the ProtectedCluster stays, because the alert needs it. It is deleted once the pods are gone or
-     * the annotation is set to false.
-     */
-    private void endProtection(String namespace, StoredProtectedCluster report, List<OptedInWorkload> former)
-            throws KubernetesException {
-        if (former.isEmpty()) {
-            api.delete(namespace, report);
-        } else {
-            store(namespace, report, new ProtectionStatus(report.status(), clock.instant()).ended(former), former);
-        }
+        return WorkloadGroup.of(api.workloads(namespace), api.reports(namespace));
     }
 
     private static List<String> names(WorkloadGroup group) {
@@ -267,10 +251,11 @@ public record ProtectedClusterCheck(
     }
 
     private void publish(String namespace, List<OptedInWorkload> workloads, Kubernetes.Event warning) {
-        boolean onlyInherited = warning.reason().equals(EventReason.AnnotationMissing.name());
+        boolean ofAnnotation = warning.reason().equals(EventReason.AnnotationMissing.name());
         try {
             for (OptedInWorkload workload : workloads) {
-                if (!workload.pods().isEmpty() && (workload.inherited() || !onlyInherited)) {
+                boolean concerned = !ofAnnotation || workload.inherited() || !workload.removed().isEmpty();
+                if (concerned && !workload.pods().isEmpty()) {
                     kubernetes.controllerEvent(namespace, workload.pods().get(0), warning);
                 }
             }

@@ -24,9 +24,10 @@ public enum ProtectionReason {
             "A StatefulSet was recreated without the annotation, and keeps the protection of the pods that it has adopted.",
             "Add the annotation redis-maintenance.dev/automatic to its manifest: true keeps the protection, and false ends it."),
     AnnotationRemoved(
-            ConditionStatus.False,
-            "The annotation redis-maintenance.dev/automatic was removed, so nothing holds the pods any more.",
-            "Add it to the manifest in Git or to the values of the chart: true restores the protection, and false ends this warning."),
+            ConditionStatus.True,
+            "An annotation was removed, and its last value still counts.",
+            "Add it to the manifest in Git or to the values of the chart. automatic=false ends the protection, and placement=keep "
+                    + "the repair."),
     AutomaticMaintenanceOff(
             ConditionStatus.False,
             "The annotation has no effect, because the operator runs without automatic maintenance.",

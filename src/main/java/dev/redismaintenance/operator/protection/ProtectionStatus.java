@@ -138,29 +138,11 @@ record ProtectionStatus(Optional<ProtectedClusterStatus> before, Instant now) {
                         .orElse(null),
                 TimeText.of(now),
                 conditions,
-                found.workloads().stream()
-                        .map(one -> new ProtectedClusterStatus.Workload(
-                                one.name(), one.annotatedUid().orElse(null), one.inherited() ? true : null))
-                        .toList(),
+                found.workloads().stream().map(OptedInWorkload::record).toList(),
                 workers.stream().limit(MOST_WORKERS).toList(),
                 workers.size() > MOST_WORKERS ? workers.size() - MOST_WORKERS : null,
                 spares(found.view()),
                 found.repair().orElse(null));
-    }
-
-    /** Returns the status of a cluster that has lost its annotation. Its servers are not asked any more. */
-    ProtectedClusterStatus ended(List<OptedInWorkload> former) {
-        return new ProtectedClusterStatus(
-                null,
-                former.stream().mapToInt(workload -> workload.pods().size()).sum(),
-                ProtectionReason.AnnotationRemoved.name(),
-                TimeText.of(now),
-                List.of(condition(PROTECTED, ConditionResult.of(ProtectionReason.AnnotationRemoved))),
-                former.stream()
-                        .map(one -> new ProtectedClusterStatus.Workload(one.name(), null, null))
-                        .toList(),
-                List.of(),
-                null);
     }
 
     /**
@@ -224,7 +206,8 @@ record ProtectionStatus(Optional<ProtectedClusterStatus> before, Instant now) {
 
     static boolean needsAttention(ClusterCondition condition) {
         return condition.status() != ConditionStatus.True
-                || condition.reason().equals(ProtectionReason.AnnotationInherited.name());
+                || condition.reason().equals(ProtectionReason.AnnotationInherited.name())
+                || condition.reason().equals(ProtectionReason.AnnotationRemoved.name());
     }
 
     private static ConditionResult protection(Findings found) {
@@ -240,18 +223,23 @@ record ProtectionStatus(Optional<ProtectedClusterStatus> before, Instant now) {
         if (outsider.isPresent()) {
             return ConditionResult.of(ProtectionReason.PartlyAnnotated, "Pod " + outsider.get() + " is one of them.");
         }
-        return found.workloads().stream()
-                .filter(workload -> workload.inherited() && found.hold().status() == ConditionStatus.True)
-                .findFirst()
-                .map(heir ->
-                        ConditionResult.of(ProtectionReason.AnnotationInherited, "Its name is " + heir.name() + "."))
-                .orElseGet(() -> withDeployments(found));
+        if (found.hold().status() != ConditionStatus.True) {
+            return found.hold();
+        }
+        for (OptedInWorkload workload : found.workloads()) {
+            if (workload.inherited()) {
+                return ConditionResult.of(ProtectionReason.AnnotationInherited, "Its name is " + workload.name() + ".");
+            }
+            if (!workload.removed().isEmpty()) {
+                return ConditionResult.of(
+                        ProtectionReason.AnnotationRemoved,
+                        workload.name() + " has lost " + String.join(" and ", workload.removed()) + ".");
+            }
+        }
+        return withDeployments(found);
     }
 
-    /**
-     * Adds a caveat if pods belong to a Deployment. The webhook does not hold the updates of a Deployment, because the
-     * ReplicaSet controller deletes pods instead of evicting them.
-     */
+    /** Adds a caveat if pods belong to a Deployment. Its updates are deletions, for which no data is moved. */
     private static ConditionResult withDeployments(Findings found) {
         boolean deployment = found.ownPods().stream()
                 .flatMap(pod -> pod.reach().controller().stream())
@@ -259,7 +247,7 @@ record ProtectionStatus(Optional<ProtectedClusterStatus> before, Instant now) {
         return deployment && found.hold().reason().equals(ProtectionReason.HeldByWebhook.name())
                 ? ConditionResult.of(
                         ProtectionReason.HeldByWebhook,
-                        "It does not hold the updates of a Deployment: use StatefulSets for that.")
+                        "It treats the updates of a Deployment as deletions, which move no data: use StatefulSets for that.")
                 : found.hold();
     }
 

@@ -27,33 +27,10 @@ import java.util.stream.Stream;
  * are pure functions.
  *
  * @param report the ProtectedCluster, if it exists
- * @param workloads the workloads that have opted in, sorted by name
- * @param former the listed workloads that have lost their annotation. This list is filled only if {@code workloads} is
- *     empty. If both lists are empty, the ProtectedCluster is obsolete
+ * @param workloads the workloads that have opted in, sorted by name. If there is none, the ProtectedCluster is obsolete
  */
-record WorkloadGroup(
-        Optional<StoredProtectedCluster> report, List<OptedInWorkload> workloads, List<OptedInWorkload> former) {
+record WorkloadGroup(Optional<StoredProtectedCluster> report, List<OptedInWorkload> workloads) {
 
-    WorkloadGroup(Optional<StoredProtectedCluster> report, List<OptedInWorkload> workloads) {
-        this(report, workloads, List.of());
-    }
-
-    /** @param all the workloads of the namespace that have lost their annotation */
-    WorkloadGroup withFormer(List<OptedInWorkload> all) {
-        List<String> listed = report.stream()
-                .flatMap(one -> one.workloads().stream())
-                .map(ProtectedClusterStatus.Workload::name)
-                .toList();
-        return new WorkloadGroup(
-                report,
-                workloads,
-                all.stream().filter(one -> listed.contains(one.name())).toList());
-    }
-
-    /** Returns the workloads whose change triggers a new check. */
-    List<OptedInWorkload> watched() {
-        return workloads.isEmpty() ? former : workloads;
-    }
     /**
      * Returns a group for each ProtectedCluster, and a group for each workload that no ProtectedCluster lists. If two
      * ProtectedClusters list a workload, the first of them gets the workload.
@@ -111,11 +88,12 @@ record WorkloadGroup(
         Set<String> linked = workloadsOf(view);
         boolean complete = !view.blind()
                 && view.all().stream().allMatch(member -> member.pod().isPresent());
-        // Keep a StatefulSet that was recreated without the annotation "automatic". It stays protected only because the
-        // ProtectedCluster lists it.
+        // Keep a workload that has lost the annotation "automatic". It stays protected only because the ProtectedCluster
+        // lists it.
         Predicate<OptedInWorkload> stays = workload -> linked.contains(workload.name())
                 || !complete
                 || workload.inherited()
+                || !workload.removed().isEmpty()
                 || workload.pods().stream().noneMatch(PodFacts::ready);
         List<WorkloadGroup> joined = all.stream()
                 .filter(other -> other.key().equals(key())

@@ -59,8 +59,8 @@ public enum EventReason {
     RepairStepFailed(Type.Warning, "A server or the API server has refused such a step. The message has the answer."),
     NotRepaired(Type.Warning, "The annotation redis-maintenance.dev/placement has no effect, a safety check refuses the next step, or "
             + "a step was undone twice. The message has the cause and the fix."),
-    AnnotationMissing(Type.Warning, "The StatefulSet was recreated without the annotation. It stays protected until that says true or "
-            + "false."),
+    AnnotationMissing(Type.Warning, "An annotation was removed, or the StatefulSet was recreated without it. Its last value "
+            + "counts until the annotation is set again."),
     StoppedWithoutHandover(Type.Warning, "A protected primary or last copy has stopped without a handover: it was preempted, or "
             + "deleted while only its volume had a copy, it has crashed, its worker has failed, or the webhook did not answer."),
     UpdateHeld(Type.Normal, "The webhook has held a rolling update for about a minute or longer. The message says what it waits for."),

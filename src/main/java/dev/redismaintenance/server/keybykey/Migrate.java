@@ -43,7 +43,9 @@ final class Migrate {
 
     static Migrate between(Line source, Line target, NodeId targetId) throws ServerException {
         boolean found = target.server().settings().recipient().isPresent();
-        if (found && !target.server().settings().password().equals(source.server().settings().password())) {
+        // MIGRATE shows the target's password to the source
+        Optional<String> password = target.server().settings().password();
+        if (password.isPresent() && !password.equals(source.server().settings().password())) {
             throw new ServerException(Kind.AuthenticationFailed, source.server() + " needs the password of " + target.server()
                     + " to migrate keys, but its pod has another one. Give all servers the same password");
         }

@@ -134,9 +134,12 @@ class ConnectionChoiceTest {
         Optional<String> of(String name) throws KubernetesException;
     }
 
-    /** Whoever asks anything else has failed. */
+    /** Every Secret is allowed. Whoever asks anything else has failed. */
     private static Kubernetes only(Owners owners) {
         return (Kubernetes) Proxy.newProxyInstance(Kubernetes.class.getClassLoader(), new Class<?>[] {Kubernetes.class}, (proxy, method, args) -> {
+            if (List.of("connectionsOf", "isConnectionSecret").contains(method.getName())) {
+                return method.getName().equals("connectionsOf") ? List.of() : true;
+            }
             assertTrue(List.of("connectionOf", "recentConnectionOf").contains(method.getName()), method.getName());
             return owners.of((String) args[1]);
         });

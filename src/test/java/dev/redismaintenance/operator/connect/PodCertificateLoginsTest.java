@@ -73,7 +73,7 @@ class PodCertificateLoginsTest {
     private String observe(PodFacts first, PodFacts pod) throws Exception {
         ConnectionChoice choice = ConnectionChoice.of(cluster.api(), "ns", requested, List.of(first));
         Endpoint place = new Endpoint(IP, choice.port(), new Connections(cluster.api()).read("ns", choice));
-        LoginStrategy logins = finder.in("ns").with(choice);
+        LoginStrategy logins = finder.in("ns", Optional.empty()).with(choice);
         logins.ask(pod, place, server -> {
             shown.add(text(server));
             if (!text(server).equals(accepted)) {

@@ -104,7 +104,7 @@ class PodPasswordLoginsTest {
     }
 
     private ConnectionSettings observe(PodFacts pod) throws Exception {
-        return ask(finder.in("ns"), pod, 6379).settings();
+        return ask(finder.in("ns", Optional.empty()), pod, 6379).settings();
     }
 
     private void assertFails(PodFacts pod, String words) {
@@ -140,7 +140,7 @@ class PodPasswordLoginsTest {
 
     @Test
     void one_observation_reads_a_secret_once_for_all_pods() throws Exception {
-        PodPasswordLogins passwords = finder.in("ns");
+        PodPasswordLogins passwords = finder.in("ns", Optional.empty());
         for (String name : List.of("a", "b", "c")) {
             ask(passwords, cluster.add(name, IP, "containers: [{name: server, " + ENV + "}]"), 6379);
         }
@@ -150,6 +150,7 @@ class PodPasswordLoginsTest {
     @Test
     void a_configured_password_wins_even_if_it_is_wrong() throws Exception {
         cluster.secrets.put("other", Map.of("password", "wrong"));
+        cluster.labelledSecrets.add("other");
         requested = Optional.of(ConnectionText.read("the test", "{auth: {secretName: other}}"));
         assertFails(pod(ENV), "refused");
         assertEquals(List.of("wrong"), received);
@@ -220,7 +221,7 @@ class PodPasswordLoginsTest {
     void a_missing_permission_is_named_with_its_fix_and_stops_no_other_pod() throws Exception {
         cluster.failingSecrets.put("auth", new KubernetesException("forbidden", true, null));
         assertFails(pod(ENV), "may not read it. Grant the operator's ServiceAccount get on the Secret auth");
-        PodPasswordLogins passwords = finder.in("ns");
+        PodPasswordLogins passwords = finder.in("ns", Optional.empty());
         assertThrows(ServerException.class, () -> ask(passwords, pod(ENV), 6379));
         passwords.requireSecretsRead();
     }
@@ -229,7 +230,7 @@ class PodPasswordLoginsTest {
     void a_failure_of_the_api_server_ends_the_observation() {
         KubernetesException timeout = new KubernetesException("timeout", false, null);
         cluster.failingSecrets.put("auth", timeout);
-        PodPasswordLogins passwords = finder.in("ns");
+        PodPasswordLogins passwords = finder.in("ns", Optional.empty());
         assertThrows(ServerException.class, () -> ask(passwords, pod(ENV), 6379));
         assertSame(timeout, assertThrows(KubernetesException.class, passwords::requireSecretsRead));
     }
@@ -239,18 +240,18 @@ class PodPasswordLoginsTest {
         PodFacts known = cluster.add(
                 "a", IP, "hostNetwork: true, containers: [{name: server, args: [--port, '7000'], " + ENV + "}]");
         PodFacts unknown = cluster.add("b", IP, "hostNetwork: true, containers: [{name: server, " + ENV + "}]");
-        assertThrows(ServerException.class, () -> ask(finder.in("ns"), known, 30_000));
-        assertThrows(ServerException.class, () -> ask(finder.in("ns"), unknown, 6379));
+        assertThrows(ServerException.class, () -> ask(finder.in("ns", Optional.empty()), known, 30_000));
+        assertThrows(ServerException.class, () -> ask(finder.in("ns", Optional.empty()), unknown, 6379));
         assertEquals(List.of(NONE, NONE), received);
-        ask(finder.in("ns"), known, 7000);
+        ask(finder.in("ns", Optional.empty()), known, 7000);
         requested = Optional.of(ConnectionText.read("the test", "{port: 6379}"));
-        ask(finder.in("ns"), unknown, 6379);
+        ask(finder.in("ns", Optional.empty()), unknown, 6379);
     }
 
     @Test
     void a_kept_endpoint_sends_no_password_once_another_pod_has_the_address() throws Exception {
         try (RecordingListener listener = new RecordingListener(IP, 0)) {
-            Endpoint kept = ask(finder.in("ns"), pod(ENV), listener.port());
+            Endpoint kept = ask(finder.in("ns", Optional.empty()), pod(ENV), listener.port());
             JedisServers probes = new JedisServers();
             now += PodAddressCheck.CONFIRMED.toNanos();
             assertThrows(ServerException.class, () -> probes.glance(kept));

@@ -118,6 +118,47 @@ class OwnAnswersTest {
         assertEquals(List.of("cache-1", "spare-2"), nodesFoundFrom("cache-1"));
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void another_stateful_set_gets_the_secret_if_a_server_that_has_it_lists_the_pod(boolean askedAtOnce)
+            throws KubernetesException {
+        annotationsOfSets.put("cache", "{auth: {secretName: one}}");
+        add("cache-1", "10.0.0.1:6379", SERVER, "", new Listener(1).with("one"));
+        add("backup-2", "10.0.0.2:6379", SERVER, "", new Listener(2).with("one"));
+
+        assertEquals(List.of("backup-2", "cache-1"), nodesFoundFrom("cache-1", askedAtOnce ? "backup-2" : ""));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"fail", "handshake", "elsewhere"})
+    void a_server_that_the_cluster_does_not_list_as_healthy_gets_no_secret(String how) throws KubernetesException {
+        annotationsOfSets.put("cache", "{auth: {secretName: one}}");
+        NodeRow second = rows.get(1);
+        rows = List.of(
+                rows.get(0),
+                new NodeRow(
+                        second.id(),
+                        how.equals("elsewhere") ? new Address("192.0.2.2", 6379) : second.address(),
+                        Set.of("master", how),
+                        Optional.empty(),
+                        2,
+                        false,
+                        second.slots(),
+                        Set.of(),
+                        16379,
+                        ""));
+        add("cache-1", "10.0.0.1:6379", SERVER, "", new Listener(1).with("one"));
+        add("queue-0", "10.0.0.2:6379", SERVER, "", new Listener(3).with("other"));
+
+        assertEquals(List.of("cache-1"), nodesFoundFrom("cache-1"));
+        assertEquals(
+                Set.of(Optional.empty()),
+                Set.copyOf(dialled.stream()
+                        .filter(server -> server.host().equals("10.0.0.2"))
+                        .map(server -> server.settings().password())
+                        .toList()));
+    }
+
     @Test
     void a_pod_whose_spec_says_tls_gets_no_password_in_plain_text() throws KubernetesException {
         annotationsOfSets.put("cache", "{auth: {secretName: one}}");
@@ -180,9 +221,9 @@ class OwnAnswersTest {
         assertTrue(nodesFoundFrom("cache-1").containsAll(BOTH));
     }
 
-    private List<String> nodesFoundFrom(String first) throws KubernetesException {
+    private List<String> nodesFoundFrom(String... first) throws KubernetesException {
         return new ClusterOverview(kubernetes(), servers(), Runnable::run)
-                .look("ns", pod -> pod.name().equals(first)).view().all().stream()
+                .look("ns", pod -> List.of(first).contains(pod.name())).view().all().stream()
                         .filter(Member::reachable)
                         .map(Member::name)
                         .sorted()
@@ -247,6 +288,8 @@ class OwnAnswersTest {
                     case "pods" -> pods;
                     case "passwordsOf" -> List.of();
                     case "connectionOf" -> Optional.ofNullable(annotationsOfSets.get((String) args[1]));
+                    case "connectionsOf" -> Optional.ofNullable(annotationsOfSets.get((String) args[1])).stream().toList();
+                    case "isConnectionSecret" -> Set.of("old", "new").contains(args[1]);
                     case "secret" -> Optional.of(Map.of("password", args[1]));
                     default -> Optional.empty();
                 });

@@ -2,6 +2,7 @@ package dev.redismaintenance.operator.protection;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -163,9 +164,7 @@ class ProtectionApiIT {
                 .statefulSets()
                 .inNamespace(namespace)
                 .withName("cache")
-                .patch(
-                        PatchContext.of(PatchType.JSON_MERGE),
-                        "{\"metadata\":{\"annotations\":{\"" + AutomaticOptIn.ANNOTATION + "\":" + value + "}}}");
+                .patch(PatchContext.of(PatchType.JSON_MERGE), optIn(value));
     }
 
     private static String owner(String uid) {
@@ -408,49 +407,106 @@ class ProtectionApiIT {
         await().atMost(PATIENCE).until(() -> api.reports(namespace).isEmpty());
     }
 
-    @Test
-    void removing_the_annotation_from_the_same_statefulset_ends_the_protection() throws KubernetesException {
-        createProtectedPod();
-        report();
-        annotate("null");
+    private void awaitRemoved(String... annotations) {
+        await().atMost(PATIENCE)
+                .until(() -> api.workloads(namespace).getFirst().removed().equals(List.of(annotations)));
+    }
 
+    @Test
+    void a_protection_and_its_placement_outlast_their_annotations_also_for_a_new_operator() throws Exception {
+        createProtectedPod();
+        annotate("\"true\", \"" + PlacementMode.ANNOTATION + "\": \"repair\"");
+        awaitPlacement("repair");
+        report();
+        annotate("null, \"" + PlacementMode.ANNOTATION + "\": null");
+        awaitRemoved(AutomaticOptIn.ANNOTATION, PlacementMode.ANNOTATION);
+        report();
+
+        Informers restarted = watch(account);
+        assertTrue(isProtected(restarted));
+        assertEquals(Set.of("cache"), restarted.optIns().optedInStatefulSets().get(namespace));
+        assertEquals(
+                Optional.of("repair"),
+                restarted.optIns().workloads(namespace).getFirst().placement());
+        assertEquals(
+                "True AnnotationRemoved",
+                ProtectionStatus.find(api.reports(namespace).getFirst().status(), ProtectionStatus.PROTECTED)
+                        .map(condition -> condition.status() + " " + condition.reason())
+                        .orElseThrow());
+
+        annotate("null, \"" + PlacementMode.ANNOTATION + "\": \"keep\"");
+        awaitRemoved(AutomaticOptIn.ANNOTATION);
+        awaitPlacement("keep");
+        annotate("\"false\"");
         await().atMost(PATIENCE).until(() -> !isProtected(informers));
         assertEquals(List.of(), api.workloads(namespace));
-        assertEquals(1, api.formerWorkloads(namespace).size());
-
-        annotate("\"false\"");
-        await().atMost(PATIENCE).until(() -> api.formerWorkloads(namespace).isEmpty());
     }
 
-    @Test
-    void an_update_that_arrives_with_the_removal_of_the_annotation_is_protected_until_it_is_complete()
+    private void annotateNamespace(String value) {
+        admin.namespaces().withName(namespace).patch(PatchContext.of(PatchType.JSON_MERGE), optIn(value));
+    }
+
+    private static String optIn(String value) {
+        return "{\"metadata\":{\"annotations\":{\"" + AutomaticOptIn.ANNOTATION + "\":" + value + "}}}";
+    }
+
+    private void createServer(String name, String kind, String annotations) {
+        admin.resource("""
+                apiVersion: v1
+                kind: Pod
+                metadata:
+                  name: %s
+                  annotations: {%s}
+                  ownerReferences: [{apiVersion: apps/v1, kind: %s, name: cache, uid: x, controller: true}]
+                spec: {containers: [{name: server, image: valkey, command: [valkey-server]}]}
+                """.formatted(name, annotations, kind)).inNamespace(namespace).create();
+        await().atMost(PATIENCE)
+                .until(() -> informers.pods().get(namespace, name).isPresent());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, namespace", "true, set", "false, set"})
+    void a_protection_by_the_namespace_lasts_until_an_annotation_says_false(boolean removed, String where)
             throws KubernetesException {
-        createProtectedPod();
+        createSet("");
+        createServer("cache-0", "StatefulSet", "");
+        annotateNamespace("\"true\"");
+        await().atMost(PATIENCE).until(() -> isProtected(informers));
         report();
-        reportUpdated(1, 1);
+        if (removed) {
+            annotateNamespace("null");
+            awaitRemoved(AutomaticOptIn.ANNOTATION);
+        }
+        assertTrue(isProtected(informers));
 
-        admin.apps()
-                .statefulSets()
-                .inNamespace(namespace)
-                .withName("cache")
-                .patch(PatchContext.of(PatchType.JSON_MERGE), """
-                {"metadata": {"annotations": null}, "spec": {"template": {"metadata": {"annotations": {"new": "yes"}}}}}""");
-        reportUpdated(2, 0);
-        await().atMost(PATIENCE).during(Duration.ofSeconds(1)).until(() -> isProtected(informers));
-
-        reportUpdated(2, 1);
+        if (where.equals("set")) {
+            annotate("\"false\"");
+        } else {
+            annotateNamespace("\"false\"");
+        }
         await().atMost(PATIENCE).until(() -> !isProtected(informers));
     }
 
-    /** No controller runs, so the test writes the status of the StatefulSet. */
-    private void reportUpdated(int generation, int pods) {
-        admin.apps()
-                .statefulSets()
-                .inNamespace(namespace)
-                .withName("cache")
-                .subresource("status")
-                .patch(PatchContext.of(PatchType.JSON_MERGE), """
-                {"status": {"observedGeneration": %d, "replicas": 1, "updatedReplicas": %d, "updateRevision": "v%1$d"}}""".formatted(generation, pods));
+    @Test
+    void the_pods_of_another_controller_stay_protected_until_their_annotation_says_false() throws KubernetesException {
+        createServer("cache-0", "ReplicaSet", AutomaticOptIn.ANNOTATION + ": 'true'");
+        report();
+        pod().patch(PatchContext.of(PatchType.JSON_MERGE), optIn("null"));
+        awaitRemoved(AutomaticOptIn.ANNOTATION);
+        assertEquals(Set.of("cache-0"), informers.optIns().optedInPods().get(namespace));
+
+        pod().patch(PatchContext.of(PatchType.JSON_MERGE), optIn("\"false\""));
+        await().atMost(PATIENCE).until(() -> !isProtected(informers));
+    }
+
+    @Test
+    void a_pod_cannot_get_a_stateful_set_recorded_by_naming_it_as_its_owner() {
+        createSet("");
+        await().atMost(PATIENCE)
+                .until(() -> informers.statefulSet(namespace, "cache").isPresent());
+        createServer("web", "StatefulSet", AutomaticOptIn.ANNOTATION + ": 'true'");
+
+        assertEquals(List.of(), api.workloads(namespace));
     }
 
     @Test
@@ -479,7 +535,8 @@ class ProtectionApiIT {
         report();
 
         annotate("null");
-        await().atMost(PATIENCE).until(() -> !isProtected(informers));
+        awaitRemoved(AutomaticOptIn.ANNOTATION);
+        assertFalse(api.workloads(namespace).getFirst().inherited());
     }
 
     @Test

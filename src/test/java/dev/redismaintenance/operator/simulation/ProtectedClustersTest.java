@@ -88,13 +88,12 @@ class ProtectedClustersTest {
         start(true, SAMPLE);
         await(2, PROTECTED, "True HeldByWebhook");
 
-        reports.notAnnotated.add("cache");
         reports.annotationRemoved.add("cache");
-        await(15, PROTECTED, "False AnnotationRemoved");
+        await(15, PROTECTED, "True AnnotationRemoved");
         namespace.seconds(FIVE_MINUTES);
         assertEquals(1, warnings().size(), warnings()::toString);
 
-        reports.annotationRemoved.clear();
+        reports.notAnnotated.add("cache");
         await(15, PROTECTED, "none");
     }
 

@@ -11,9 +11,11 @@ import io.fabric8.kubernetes.client.utils.Serialization;
 import java.lang.reflect.Proxy;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
@@ -23,6 +25,7 @@ public final class PodsAndSecrets {
     public final Map<String, Map<String, String>> secrets = new HashMap<>();
     public final Map<String, KubernetesException> failingSecrets = new HashMap<>();
     public final Map<String, List<PasswordSource>> templates = new HashMap<>();
+    public final Set<String> labelledSecrets = new HashSet<>();
     public final List<String> secretsRead = new CopyOnWriteArrayList<>();
 
     /** Returns the YAML of a container's environment variable whose value comes from a Secret. */
@@ -56,7 +59,8 @@ public final class PodsAndSecrets {
                 (proxy, method, args) -> switch (method.getName()) {
                     case "selectsPods" -> false;
                     case "version", "connectionOf" -> Optional.empty();
-                    case "snapshots", "requestedSnapshots" -> List.of();
+                    case "snapshots", "requestedSnapshots", "connectionsOf" -> List.of();
+                    case "isConnectionSecret" -> labelledSecrets.contains(args[1]);
                     case "pods" -> facts();
                     case "pod" -> Optional.ofNullable(pods.get(args[1])).map(PodReader::read);
                     case "hints" -> PodFailureHintsReader.read(pods.get(args[1]), Instant.EPOCH);

@@ -184,7 +184,7 @@ final class ProtectionScenario {
         whole.protect();
         await(whole, FIRST_VERDICT, GOOD);
         Kube.in("annotate", "statefulset", whole.name, ANNOTATION + "-");
-        awaitEvent(whole.name, "NotProtected", "AnnotationRemoved");
+        awaitEvent(whole.name, "AnnotationMissing", "AnnotationRemoved");
         Kube.in("annotate", "statefulset", whole.name, ANNOTATION + "=false");
         await(whole, FIRST_VERDICT, "none");
     }

@@ -86,7 +86,7 @@ record StopSteps(
                 "spec": {"template": {"metadata": {"annotations": {"deployed": "%s"}}}}}""".formatted(began));
         kubectl("rollout", "status", SampleCluster.STATEFUL_SET, "--timeout=420s");
         Duration took = Duration.between(began, Instant.now());
-        Cli.say("# %s", awaitEvent("NotProtected", "AnnotationRemoved"));
+        Cli.say("# %s", awaitEvent("AnnotationMissing", "AnnotationRemoved"));
         return new Outcome("the rolling update", took);
     }
 

@@ -398,6 +398,11 @@ public final class InMemoryKubernetes implements Kubernetes {
 
     /** Its pods have no owner. */
     @Override
+    public boolean isConnectionSecret(String namespace, String name) {
+        return false;
+    }
+
+    @Override
     public synchronized Optional<String> connectionOf(String namespace, String statefulSet) {
         return Optional.empty();
     }

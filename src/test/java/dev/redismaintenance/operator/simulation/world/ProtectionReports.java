@@ -160,15 +160,8 @@ public final class ProtectionReports implements ProtectedClusterApi {
                         inherited.contains(name),
                         Optional.empty(),
                         byName.get(name),
-                        Optional.ofNullable(placement.get(name))))
-                .toList();
-    }
-
-    @Override
-    public List<OptedInWorkload> formerWorkloads(String in) {
-        return annotationRemoved.stream()
-                .filter(notAnnotated::contains)
-                .map(name -> new OptedInWorkload(name, Optional.empty(), false, Optional.empty(), namespace.pods.all()))
+                        Optional.ofNullable(placement.get(name)),
+                        annotationRemoved.contains(name) ? List.of("automatic") : List.of()))
                 .toList();
     }
 

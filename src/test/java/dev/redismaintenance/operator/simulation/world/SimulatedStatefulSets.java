@@ -390,7 +390,8 @@ public final class SimulatedStatefulSets {
                                 .map(claim -> new VolumeMount("/data", true, Optional.of(claim)))
                                 .toList(),
                         deferredResizes.contains(pod.uid())),
-                Optional.empty());
+                Optional.empty(),
+                read.reach().immutable());
         return new PodFacts(
                 pod.name(),
                 pod.uid(),
