@@ -37,11 +37,12 @@ record PodDataDetector(Pod pod, List<Container> servers, List<ContainerStatus> s
 
     /**
      * Returns whether Redis might have written data to an emptyDir or an ephemeral volume. Such data survives a restart
-     * of the container, but is lost if the pod is deleted.
+     * of the container, but is lost if the pod is deleted. Beside a lasting volume, an emptyDir is mostly for temporary
+     * files, so it stops counting once a restart has failed.
      */
     boolean restartsWithData(Optional<Instant> runningSince) {
         return writable().anyMatch(PodDataDetector::endsWithPod)
-                && (servedInPresentRun(runningSince) || servedInLastRun());
+                && (servedInPresentRun(runningSince) || servedInLastRun() || (!outlastsPod() && hasPassedProbe()));
     }
 
     /**
@@ -65,10 +66,17 @@ record PodDataDetector(Pod pod, List<Container> servers, List<ContainerStatus> s
                         .filter(mount -> mount.getName().equals(volume.getName()))
                         .map(mount -> new VolumeMount(
                                 mount.getMountPath(),
-                                !endsWithPod(volume) && volume.getHostPath() == null,
+                                filesOf(volume),
                                 Optional.ofNullable(volume.getPersistentVolumeClaim())
                                         .map(PersistentVolumeClaimVolumeSource::getClaimName))))
                 .toList();
+    }
+
+    private static VolumeMount.Files filesOf(Volume volume) {
+        if (endsWithPod(volume)) {
+            return VolumeMount.Files.END_WITH_POD;
+        }
+        return volume.getHostPath() == null ? VolumeMount.Files.FOLLOW_POD : VolumeMount.Files.STAY_ON_WORKER;
     }
 
     boolean outlastsPod() {
@@ -93,6 +101,10 @@ record PodDataDetector(Pod pod, List<Container> servers, List<ContainerStatus> s
                 .filter(run -> run.getStartedAt() != null && run.getFinishedAt() != null)
                 .filter(run -> !Instant.parse(run.getStartedAt()).equals(Instant.EPOCH))
                 .anyMatch(run -> served(Instant.parse(run.getStartedAt()), Instant.parse(run.getFinishedAt())));
+    }
+
+    private boolean hasPassedProbe() {
+        return hasProbe() && sidecarsReady && !isUnreadySince(podStart());
     }
 
     private boolean served(Instant start, Instant end) {

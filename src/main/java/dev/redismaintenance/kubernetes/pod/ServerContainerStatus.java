@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  * @param sideCars the other containers that are not ready while the server is; empty if the server's container is
  *     unknown
  * @param restartsWithData whether the container mounts an emptyDir or an ephemeral volume, and its server may have
- *     served in the present or the last run
+ *     stored data there
  * @param mayHaveData whether the files of the container may hold data of its server
  */
 record ServerContainerStatus(

@@ -7,6 +7,7 @@ import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.ProtectedPods;
 import dev.redismaintenance.operator.memory.DrainMemory;
 import dev.redismaintenance.operator.memory.OperatorMemory;
+import dev.redismaintenance.plan.pod.DownServerFiles;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -158,7 +159,8 @@ public record EvictionAndUpdatePolicy(
         }
         return disruption.kind() != Disruption.Kind.CONTROLLER_DELETION
                 || pod.reach().started().isPresent()
-                || pod.reach().restartsWithData();
+                || pod.reach().restartsWithData()
+                || (pod.mayHaveStoredData() && DownServerFiles.mayEndWithPod(pod));
     }
 
     private StopRequest.Kind kind(Disruption disruption, PodFacts pod) {

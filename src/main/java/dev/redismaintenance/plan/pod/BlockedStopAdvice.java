@@ -62,6 +62,7 @@ final class BlockedStopAdvice {
         if (decision instanceof Decision.Refuse) {
             boolean namesRepair = NAMES_REPAIR.contains(decision.reason());
             Optional<String> step = withoutSuccessor(decision.reason())
+                    .or(this::withoutLastingVolume)
                     .or(() -> repair(!namesRepair))
                     .or(() -> brokenLink().filter(cause -> !namesRepair))
                     .or(() -> unusedSpare(decision.reason()))
@@ -208,6 +209,15 @@ final class BlockedStopAdvice {
                         + ". To accept that: kubectl label pod " + pod.name() + " -n " + stopped.namespace()
                         + " redis-maintenance.dev/drainable=true")
                 .filter(text -> reason == Reason.NothingCanTakeOver);
+    }
+
+    /** Advises on a stopped server that an update cannot repair, because the new pod would lack its files. */
+    private Optional<String> withoutLastingVolume() {
+        return s.pod()
+                .filter(pod -> kind == StopRequest.Kind.Update && DeletionCost.of(s) == DeletionCost.VOLUME)
+                .filter(pod -> DownServerFiles.endWithPod(s.view(), pod))
+                .map(pod -> "Bring a server of the shard back, or accept the loss: kubectl label pod " + pod.name()
+                        + " -n " + stopped.namespace() + " redis-maintenance.dev/drainable=true");
     }
 
     private Optional<String> fewerReplicas() {

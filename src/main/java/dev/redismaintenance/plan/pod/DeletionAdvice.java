@@ -39,6 +39,11 @@ record DeletionAdvice(Situation s, PendingDeletion deletion) {
         return cause + ". Evict the pod, which keeps its keys, or " + override();
     }
 
+    String toRevive() {
+        return "its server is down or hangs, and may have the last copy of a shard, which its stop could destroy. Bring"
+                + " a server of the shard back, or " + override();
+    }
+
     String toCopyKeys() {
         return "it has keys in slots that it does not own. Write them again through the cluster and flush this node, or "
                 + override();

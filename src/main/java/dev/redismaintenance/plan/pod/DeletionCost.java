@@ -73,14 +73,11 @@ public enum DeletionCost {
         return !mayHaveData(s.view(), pod) || areServed(s, shards) ? NOTHING : VOLUME;
     }
 
-    /**
-     * Returns whether the pod's files may hold data. If the cluster knows a node at the pod's address, a server has run
-     * in this very pod, even if the pod's status no longer shows that.
-     */
+    /** Returns whether the pod's files may hold data. */
     static boolean mayHaveData(ClusterView view, PodFacts pod) {
-        boolean hasServed =
-                view.all().stream().anyMatch(node -> pod.at(node.address().host()));
-        return pod.mayHaveStoredData() || (hasServed && pod.reach().container().writesVolume());
+        return pod.mayHaveStoredData()
+                || (DownServerFiles.hasServed(view, pod)
+                        && pod.reach().container().writesVolume());
     }
 
     public boolean isHarmless() {
@@ -104,7 +101,7 @@ public enum DeletionCost {
      * Returns whether the cluster can do without this pod's data: each shard that the pod could belong to has a working
      * primary that is not about to stop.
      */
-    private static boolean areShardsServed(Situation s) {
+    static boolean areShardsServed(Situation s) {
         return areServed(s, possibleShards(s));
     }
 

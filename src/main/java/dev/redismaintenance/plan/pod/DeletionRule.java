@@ -79,10 +79,7 @@ public record DeletionRule(Situation s, PendingDeletion deletion) {
 
     private DeletionVerdict ofUnread(DeletionCost cost) {
         if (cost == DeletionCost.VOLUME || hangs()) {
-            return deletion.isScaleDown()
-                    ? new Refused(advice().toScaleUp(
-                                    "its server is down, and " + DeletionCostText.of(s, DeletionCost.VOLUME)))
-                    : new Regardless("its server is down or hangs");
+            return ofDown(cost);
         }
         Optional<Trouble> trouble = s.trouble();
         if (trouble.filter(cause -> cause.reason() == Reason.ServerLoading).isPresent()) {
@@ -93,6 +90,31 @@ public record DeletionRule(Situation s, PendingDeletion deletion) {
         }
         return new Refused(trouble.map(cause -> "the operator cannot read its server: " + cause.message())
                 .orElseGet(() -> advice().toEvict("the operator cannot read its cluster")));
+    }
+
+    /** Returns the verdict for a server that is down or hangs. Its deletion may be the repair, but must keep its data. */
+    private DeletionVerdict ofDown(DeletionCost cost) {
+        if (deletion.isScaleDown()) {
+            return new Refused(
+                    advice().toScaleUp("its server is down, and " + DeletionCostText.of(s, DeletionCost.VOLUME)));
+        }
+        if (DeletionCost.areShardsServed(s)
+                || s.pod().filter(pod -> losesData(pod, cost)).isEmpty()) {
+            return new Regardless("its server is down or hangs");
+        }
+        return DeletionCost.mayHaveLastCopy(s)
+                ? new Refused(advice().toRevive())
+                : new Later(advice().toWait("its server is down or hangs, and no replica has taken over yet"));
+    }
+
+    /** A restart in place keeps every volume, and takes nothing from a server that has already stopped. */
+    private boolean losesData(PodFacts pod, DeletionCost cost) {
+        boolean inPlace = deletion.kind() == StopRequest.Kind.Resize;
+        if (cost == DeletionCost.VOLUME || s.target().isEmpty()) {
+            return !inPlace && DownServerFiles.endWithPod(s.view(), pod);
+        }
+        boolean keepsFiles = inPlace ? pod.reach().container().writesVolume() : DownServerFiles.outlastPod(pod);
+        return !keepsFiles || !SavedKeys.mayAppend(s.view());
     }
 
     /**

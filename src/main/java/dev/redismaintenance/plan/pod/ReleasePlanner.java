@@ -64,9 +64,9 @@ public final class ReleasePlanner {
      * Returns whether the cost of stopping the pod is acceptable. Two cases are accepted beside a harmless cost.
      *
      * <ul>
-     * <li>An update may replace a pod whose server is down while a script keeps the container running, because the
-     *     update may be the repair. The update keeps the volume claims, but it would lose data in an emptyDir. (The
-     *     webhook does not hold a crashing container at all.)</li>
+     * <li>An update may replace a pod whose server is down, because the update may be the repair. The update keeps the
+     *     volume claims, but it would lose data in an emptyDir. (The webhook does not hold a crashing container
+     *     without an emptyDir at all.)</li>
      * <li>A person has overridden the safety checks. An override never lets a primary with slots stop.</li>
      * </ul>
      */
@@ -74,8 +74,8 @@ public final class ReleasePlanner {
         boolean repairs = cost == DeletionCost.VOLUME
                 && request.is(StopRequest.Kind.Update)
                 && s.pod()
-                        .map(PodFacts::reach)
-                        .filter(server -> server.started().isPresent() && !server.restartsWithData())
+                        .filter(pod -> pod.reach().started().isPresent() || DownServerFiles.mayEndWithPod(pod))
+                        .filter(pod -> !pod.reach().restartsWithData() && !DownServerFiles.endWithPod(s.view(), pod))
                         .isPresent();
         boolean overridden = s.target().filter(Member::voter).isEmpty()
                 && !s.view().blind()

@@ -1,10 +1,12 @@
 package dev.redismaintenance.kubernetes.pod;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import dev.redismaintenance.cluster.pod.PodFacts;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.utils.Serialization;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -22,7 +24,7 @@ class PodDataDetectorTest {
                   containers:
                     - name: server
                       args: [valkey-server]
-                      volumeMounts: [{name: data, mountPath: /data, readOnly: %s}]
+                      volumeMounts: [{name: data, mountPath: /data, readOnly: %s}, {name: claim, mountPath: /claim}]
                       readinessProbe: %s
                   volumes: [{name: data, %s}]
                 status:
@@ -63,10 +65,23 @@ class PodDataDetectorTest {
                 crashed(volume, readOnly, true, "00:00:00", "00:59:59", 15).mayHaveStoredData());
     }
 
+    @Test
+    void an_empty_dir_beside_a_claim_stops_counting_once_a_restart_has_failed() {
+        PodFacts pod = crashed(
+                "emptyDir: {}}, {name: claim, persistentVolumeClaim: {claimName: data}",
+                false,
+                true,
+                "00:30:00",
+                "00:59:59",
+                15);
+
+        assertFalse(pod.reach().restartsWithData());
+    }
+
     @ParameterizedTest
     @CsvSource({
         "ready in a short last run, true, 01:00:00, 00:59:55, 15, true, true",
-        "ready only in an earlier run, true, 00:30:00, 00:59:59, 15, true, false",
+        "ready only in an earlier run, true, 00:30:00, 00:59:59, 15, true, true",
         "never ready in a long last run, true, 00:00:00, 00:59:00, 15, false, false",
         "never ready without a probe, false, 00:00:00, 00:59:59, 15, false, false",
         "ready in an unknown number of runs without a probe, false, 01:00:00, 00:59:59, 15, true, false",

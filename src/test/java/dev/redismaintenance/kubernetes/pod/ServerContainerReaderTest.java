@@ -43,9 +43,9 @@ class ServerContainerReaderTest {
     void the_mounts_are_those_to_which_the_server_can_write() {
         assertEquals(
                 List.of(
-                        new VolumeMount("/data", true, Optional.of("data-cache-0")),
-                        new VolumeMount("/tmp", false, Optional.empty()),
-                        new VolumeMount("/host", false, Optional.empty())),
+                        new VolumeMount("/data", VolumeMount.Files.FOLLOW_POD, Optional.of("data-cache-0")),
+                        new VolumeMount("/tmp", VolumeMount.Files.END_WITH_POD, Optional.empty()),
+                        new VolumeMount("/host", VolumeMount.Files.STAY_ON_WORKER, Optional.empty())),
                 read("{}").mounts());
     }
 

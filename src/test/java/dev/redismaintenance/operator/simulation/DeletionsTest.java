@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.redismaintenance.cluster.node.Setting;
 import dev.redismaintenance.memory.Call;
 import dev.redismaintenance.memory.Flavour;
 import dev.redismaintenance.memory.Timing;
@@ -24,6 +25,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -46,6 +48,7 @@ class DeletionsTest {
         namespace = new SimulatedNamespace(List.of(topology), flavour, timing);
         cluster = namespace.cluster("cache");
         cluster.servers.replaceLostPrimaries();
+        cluster.pods().forEach(pod -> cluster.servers.configure(pod, Setting.APPEND_ONLY, "yes"));
         workloads = new SimulatedStatefulSets(namespace);
         workloads.add(cluster, SimulatedStatefulSets.Template.PLAIN);
         namespace.seconds(2);
@@ -263,12 +266,28 @@ class DeletionsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"dir, /tmp", "dir, /data2", "shutdown-on-sigterm, default"})
+    @CsvSource({"dir, /tmp", "dir, /data2", "appendonly, no"})
     void a_volume_does_not_count_unless_the_server_saves_its_keys_there(String setting, String value) {
         withoutReplicas();
         cluster.servers.configure("cache-0", setting, value);
 
         assertTrue(refusal("cache-0").contains("Evict the pod"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "3600 1, default, may be killed before it has saved",
+        "'', save, may be killed before it has saved",
+        "3600 1, nosave, does not save its keys",
+        "'', default, does not save its keys"
+    })
+    void a_save_at_the_end_of_the_server_is_not_trusted(String points, String atSigterm, String cause) {
+        withoutReplicas();
+        cluster.servers.configure("cache-0", Setting.APPEND_ONLY, "no");
+        cluster.servers.configure("cache-0", Setting.SAVE, points);
+        cluster.servers.configure("cache-0", Setting.SHUTDOWN_ON_SIGTERM, atSigterm);
+
+        assertTrue(refusal("cache-0").contains(cause));
     }
 
     @Test
@@ -421,6 +440,42 @@ class DeletionsTest {
 
         assertEquals(1, call.calls());
         assertTrue(call.warning().orElseThrow().contains("down or hangs"));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"CONTAINER_RESTARTS", "CONTAINER_STAYS_WITH_DATA", "CONTAINER_ENDS_ON_EMPTY_DIR"})
+    void a_crashed_last_copy_in_an_empty_dir_may_restart_in_place_but_is_deleted_only_with_the_label(
+            SimulatedStatefulSets.Crash how) {
+        withoutReplicas();
+        volumes(false);
+        workloads.crash("cache-0", how);
+
+        String refusal = refusal("cache-0");
+
+        assertTrue(refusal.contains("Bring a server of the shard back") && refusal.contains("drainable=true"), refusal);
+        assertEquals(
+                Optional.empty(),
+                call("cache-0", Disruption.Kind.RESIZE).response().refusal());
+        namespace.pods.label("cache-0", true);
+        assertEquals(AdmissionResponse.allowed(), call("cache-0", DELETION).response());
+    }
+
+    @Test
+    void a_crashed_primary_with_an_empty_dir_passes_once_its_replica_has_taken_over() {
+        volumes(false);
+        workloads.crash("cache-0", SimulatedStatefulSets.Crash.CONTAINER_RESTARTS);
+
+        assertEquals(Optional.empty(), call("cache-0", DELETION).response().refusal());
+        assertTrue(cluster.ownsSlots("cache-3"));
+    }
+
+    @Test
+    void a_crashed_last_copy_without_any_files_passes() {
+        withoutReplicas();
+        volumes(false);
+        workloads.crash("cache-0", SimulatedStatefulSets.Crash.CONTAINER_ENDS);
+
+        assertEquals(Optional.empty(), call("cache-0", DELETION).response().refusal());
     }
 
     @Test

@@ -153,6 +153,49 @@ class HoldsTest {
         finish();
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void an_update_waits_for_a_last_copy_in_an_empty_dir_until_its_server_is_back_or_a_person_gives_it_up(
+            boolean back) {
+        SimulatedStatefulSets.StatefulSet set = sample(Topology.of(3, 0, 0));
+        namespace.pods.withoutVolume("cache-2");
+        workloads.crash("cache-2", Crash.CONTAINER_ENDS_ON_EMPTY_DIR);
+        set.apply(CURE);
+        assertSays(
+                refusalAfter(30, "cache-2"),
+                "last copy",
+                "kubectl label pod cache-2 -n cache redis-maintenance.dev/drainable=true");
+
+        if (back) {
+            workloads.repair("cache-2");
+        } else {
+            namespace.pods.label("cache-2", true);
+        }
+        namespace.within(300, "the update", () -> namespace.wasEvicted("cache-2"));
+        assertEquals(back, cache.slotsMoved());
+    }
+
+    @Test
+    void an_update_replaces_a_crashing_replica_with_an_empty_dir() {
+        SimulatedStatefulSets.StatefulSet set = sample(PRIMARIES_FIRST);
+        namespace.pods.withoutVolume("cache-5");
+        workloads.crash("cache-5", Crash.CONTAINER_ENDS_ON_EMPTY_DIR);
+        set.apply(CURE);
+        finish();
+        assertTrue(cache.servers.inSync("cache-5"));
+    }
+
+    @Test
+    void an_update_replaces_the_pods_whose_empty_dirs_no_server_has_ever_served_from() {
+        create(Topology.of(0, 0, 0), Flavour.VALKEY_9);
+        SimulatedStatefulSets.StatefulSet set = workloads.addNeverStarted(cache, List.of("worker-9", "worker-9"));
+        cache.pods().forEach(pod -> workloads.crash(pod, Crash.CONTAINER_ENDS_ON_EMPTY_DIR));
+
+        set.apply(set.first.next(Optional.empty(), true));
+
+        namespace.within(120, "the update", workloads::areComplete);
+    }
+
     @Test
     void an_eviction_is_held_for_the_last_volume_of_a_shard_but_not_for_a_replica_of_another() {
         sample(PRIMARIES_FIRST);

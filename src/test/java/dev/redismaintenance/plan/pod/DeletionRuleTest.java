@@ -1,5 +1,6 @@
 package dev.redismaintenance.plan.pod;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -7,7 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.node.NodeReport;
 import dev.redismaintenance.cluster.node.NodeRow;
+import dev.redismaintenance.cluster.node.Setting;
+import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.pod.StopRequest;
+import dev.redismaintenance.kubernetes.pod.PodReader;
 import dev.redismaintenance.memory.Topology;
 import dev.redismaintenance.memory.Values;
 import dev.redismaintenance.plan.PendingDeletion;
@@ -17,11 +21,15 @@ import dev.redismaintenance.plan.Story;
 import dev.redismaintenance.plan.TargetNode;
 import dev.redismaintenance.plan.Trouble;
 import dev.redismaintenance.server.ServerException;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.client.utils.Serialization;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the verdict for cache-1, which has the last copy of its shard. */
 class DeletionRuleTest {
@@ -78,10 +86,36 @@ class DeletionRuleTest {
         assertInstanceOf(DeletionVerdict.Later.class, verdict(silentFor("cache-0"), StopRequest.Kind.Deletion));
     }
 
-    @Test
-    void a_server_with_which_all_nodes_have_lost_contact_passes() {
-        assertInstanceOf(
-                DeletionVerdict.Regardless.class, verdict(silentFor("cache-0", "cache-2"), StopRequest.Kind.Deletion));
+    @ParameterizedTest
+    @CsvSource({
+        "'persistentVolumeClaim: {claimName: data}', yes, Deletion, Regardless",
+        "'persistentVolumeClaim: {claimName: data}', no, Deletion, Refused",
+        "'hostPath: {path: /data}', yes, Deletion, Regardless",
+        "'emptyDir: {}', yes, Deletion, Refused",
+        "'emptyDir: {}', yes, Resize, Regardless",
+        "'emptyDir: {}', no, Resize, Refused",
+        "'configMap: {name: cache}', yes, Deletion, Refused",
+        "'configMap: {name: cache}', yes, Resize, Refused"
+    })
+    void a_server_with_which_all_nodes_have_lost_contact_passes_only_if_a_volume_may_keep_its_keys(
+            String volume, String othersAppend, StopRequest.Kind kind, String expected) {
+        story.cluster().configure("cache-0", Setting.APPEND_ONLY, othersAppend);
+        Situation s = silentFor("cache-0", "cache-2");
+        PodFacts pod = PodReader.read(Serialization.unmarshal("""
+                apiVersion: v1
+                kind: Pod
+                metadata: {name: cache-1}
+                spec:
+                  containers: [{name: server, args: [valkey-server], volumeMounts: [{name: data, mountPath: /data}]}]
+                  volumes: [{name: data, %s}]
+                status:
+                  phase: Running
+                  containerStatuses: [{name: server, state: {running: {startedAt: '2026-01-01T00:00:00Z'}}}]
+                """.formatted(volume), Pod.class));
+
+        DeletionVerdict verdict = verdict(s.with(s.subject().in(Optional.of(pod))), kind);
+
+        assertEquals(expected, verdict.getClass().getSimpleName(), verdict::toString);
     }
 
     @Test

@@ -76,6 +76,8 @@ public final class SimulatedStatefulSets {
         CONTAINER_ENDS,
         /** The server has served before its container ended. The pod has the data in an emptyDir. */
         CONTAINER_RESTARTS,
+        /** The container has only an emptyDir and no probe, so the pod's status does not show whether the server has served. */
+        CONTAINER_ENDS_ON_EMPTY_DIR,
         /** The server exits, but a wrapper script keeps its container running. */
         CONTAINER_STAYS,
         /**
@@ -367,6 +369,7 @@ public final class SimulatedStatefulSets {
         PodFacts read = containers.computeIfAbsent(
                 List.of(template, scheduled, runs, ready), key -> read(template, scheduled, runs, ready));
         String set = setsByPod.get(pod.name()).name;
+        boolean keepsEnding = scheduled && crashOf(pod).equals(Optional.of(Crash.CONTAINER_ENDS_ON_EMPTY_DIR));
         Reach reach = new Reach(
                 List.of(),
                 Optional.of(new Reach.Controller("StatefulSet", set, true)),
@@ -385,10 +388,10 @@ public final class SimulatedStatefulSets {
                         Optional.of("server"),
                         TlsFiles.NONE,
                         false,
-                        false,
-                        pod.volumes().stream()
-                                .map(claim -> new VolumeMount("/data", true, Optional.of(claim)))
-                                .toList(),
+                        keepsEnding,
+                        keepsEnding
+                                ? List.of(new VolumeMount("/data", VolumeMount.Files.END_WITH_POD, Optional.empty()))
+                                : claims(pod),
                         deferredResizes.contains(pod.uid())),
                 Optional.empty(),
                 read.reach().immutable());
@@ -411,6 +414,12 @@ public final class SimulatedStatefulSets {
                 Optional.of(new Revision("StatefulSet " + set, template.revision())),
                 read.sideCars(),
                 pod.leave());
+    }
+
+    private static List<VolumeMount> claims(PodFacts pod) {
+        return pod.volumes().stream()
+                .map(claim -> new VolumeMount("/data", VolumeMount.Files.FOLLOW_POD, Optional.of(claim)))
+                .toList();
     }
 
     private Instant startOf(PodFacts pod) {
