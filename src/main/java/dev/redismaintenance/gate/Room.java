@@ -156,6 +156,11 @@ public final class Room {
                 + " more to send its data, but its container memory limit is " + Bytes.text(limit));
     }
 
+    /** Returns why the server could not fork once it has received so many bytes. */
+    public static Optional<String> cannotFork(Member target, long incoming) {
+        return cannotSend(target, incoming + (long) ((used(target) + incoming) * FORK));
+    }
+
     /** Why the server could not fork. */
     public static Optional<String> cannotFork(Member source) {
         return cannotSend(source, forFork(source));

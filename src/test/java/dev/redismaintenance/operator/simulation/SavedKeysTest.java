@@ -12,6 +12,7 @@ import dev.redismaintenance.memory.InMemoryCluster;
 import dev.redismaintenance.memory.Timing;
 import dev.redismaintenance.memory.Topology;
 import dev.redismaintenance.operator.simulation.world.Activities;
+import dev.redismaintenance.operator.simulation.world.ProtectionReports;
 import dev.redismaintenance.operator.simulation.world.SimulatedNamespace;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -136,6 +137,44 @@ class SavedKeysTest {
         servers.personSaves("cache-1");
         namespace.within(60, "the eviction", () -> namespace.wasEvicted(SOURCE));
         assertSaved(TARGETS);
+    }
+
+    private String awaitDrainable(ProtectionReports reports, String verdict) {
+        namespace.within(
+                200, verdict, () -> reports.verdict("cache", "Drainable").startsWith(verdict));
+        return reports.condition("cache", "Drainable").message();
+    }
+
+    @Test
+    void the_verdict_foresees_a_target_that_the_operator_may_not_ask_to_save() {
+        servers.deny("cache-1", "bgsave");
+        ProtectionReports reports = new ProtectionReports(namespace).monitor(true);
+
+        String message = awaitDrainable(reports, "False KeysNotSaved");
+
+        assertTrue(message.contains("cache-1") && message.contains("+bgsave"), message);
+        servers.allowAll("cache-1");
+        awaitDrainable(reports, "True");
+    }
+
+    @Test
+    void the_verdict_foresees_a_target_that_has_room_for_a_fork_only_until_the_keys_arrive() {
+        servers.memory("cache-1", 64 << 20, 0);
+        namespace.pods.memoryLimit("cache-1", 112 << 20);
+
+        String message = awaitDrainable(new ProtectionReports(namespace).monitor(true), "False KeysNotSaved");
+
+        assertTrue(message.contains("container memory limit"), message);
+    }
+
+    @Test
+    void the_verdict_ignores_a_target_that_cannot_save_if_the_keys_were_on_no_volume() {
+        namespace.pods.known().forEach(namespace.pods::withoutVolume);
+        servers.deny("cache-1", "bgsave");
+
+        String message = awaitDrainable(new ProtectionReports(namespace).monitor(true), "True");
+
+        assertFalse(message.contains("+bgsave"), message);
     }
 
     @Test
