@@ -32,6 +32,14 @@ public interface ProtectedPods {
         return find(namespace, pod.name()).isPresent() && isKept(namespace, pod);
     }
 
+    /** Returns whether the pod's StatefulSet wants a successor, but stops all pods first: its update strategy is Recreate. */
+    default boolean isRecreated(String namespace, String name) {
+        return find(namespace, name)
+                .filter(pod -> pod.reach().statefulSet().isPresent())
+                .filter(pod -> !isKept(namespace, pod) && wouldHold(namespace, pod))
+                .isPresent();
+    }
+
     /** Describes the scale-down that removes the pod, or returns empty if its StatefulSet still wants the pod. */
     Optional<ScaleDown> scaleDown(String namespace, String pod);
 

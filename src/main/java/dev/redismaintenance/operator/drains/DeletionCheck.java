@@ -14,6 +14,7 @@ import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.pod.DeletionPlanner;
 import dev.redismaintenance.plan.pod.DeletionRule;
 import dev.redismaintenance.plan.pod.DeletionVerdict;
+import dev.redismaintenance.plan.pod.RecreateRule;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.Optional;
@@ -67,6 +68,9 @@ public record DeletionCheck(
         if (seen.isEmpty()) {
             return new DeletionFinding(undecided(request, "it has just changed"), Awaited.SNAPSHOT);
         }
+        if (recreates(request)) {
+            return ofRecreate(request, RecreateRule.verdict(seen.get()));
+        }
         DeletionVerdict verdict = verdict(request, DeletionRule.of(seen.get()).orElseThrow(), maintenance);
         try {
             return follow(request, verdict, seen.get(), maintenance);
@@ -76,6 +80,27 @@ public record DeletionCheck(
             }
             return withoutMaintenance(request, verdict, e);
         }
+    }
+
+    /** No node can take over in such an update, so it gets no maintenance. The controller's event shows a refusal. */
+    private DeletionFinding ofRecreate(Disruption request, DeletionVerdict verdict) throws KubernetesException {
+        Optional<DeletionVerdict.Refused> refusal = switch (verdict) {
+            case DeletionVerdict.Refused refused -> Optional.of(refused);
+            case DeletionVerdict.KeysStay kept
+            when kept.claim().isPresent() ->
+                kubernetes
+                        .whyClaimLosesFiles(request.namespace(), kept.claim().get())
+                        .map(RecreateRule::refusal);
+            default -> Optional.empty();
+        };
+        return refusal.map(refused ->
+                        new DeletionFinding(AdmissionResponse.refuses(request.pod(), refused.cause()), Awaited.NOTHING))
+                .orElse(PASSES);
+    }
+
+    private boolean recreates(Disruption request) {
+        return request.kind() == Disruption.Kind.CONTROLLER_DELETION
+                && pods.isRecreated(request.namespace(), request.pod());
     }
 
     private boolean stopsServer(Disruption request, PodFacts pod) {
@@ -243,7 +268,7 @@ public record DeletionCheck(
      * deletion, because it reacts to every change of its pods.
      */
     void wakeController(Disruption request) {
-        if (request.kind() == Disruption.Kind.CONTROLLER_DELETION) {
+        if (request.kind() == Disruption.Kind.CONTROLLER_DELETION && !recreates(request)) {
             pods.find(request.namespace(), request.pod())
                     .ifPresent(pod -> requests.record(request.namespace(), pod, StopRequest.Kind.ScaleDown));
         }
@@ -273,7 +298,7 @@ public record DeletionCheck(
         if (request.kind() == Disruption.Kind.RESIZE) {
             return StopRequest.Kind.Resize;
         }
-        return request.kind() == Disruption.Kind.CONTROLLER_DELETION
+        return (request.kind() == Disruption.Kind.CONTROLLER_DELETION && !recreates(request))
                         || scaleDown(request).isPresent()
                 ? StopRequest.Kind.ScaleDown
                 : StopRequest.Kind.Deletion;

@@ -4,8 +4,8 @@ import dev.redismaintenance.cluster.view.Member;
 import java.util.Optional;
 
 /**
- * What becomes of a deletion, a resize or a scale-down. Only {@link DeletionRule} creates this result. Each cause is a
- * clause that follows "because".
+ * What becomes of a deletion, a resize or a scale-down. Only {@link DeletionRule} and {@link RecreateRule} create this
+ * result. Each cause is a clause that follows "because".
  */
 public sealed interface DeletionVerdict {
 

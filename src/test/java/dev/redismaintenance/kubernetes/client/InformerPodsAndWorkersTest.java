@@ -104,6 +104,30 @@ class InformerPodsAndWorkersTest {
     }
 
     @Test
+    void only_the_pods_that_a_statefulset_with_the_strategy_recreate_keeps_are_recreated() throws Exception {
+        statefulSet("cache", OPT_IN, 0, 1);
+        statefulSet("rolling", OPT_IN, 0, 1);
+        client.apps()
+                .statefulSets()
+                .inNamespace("cache")
+                .withName("cache")
+                .edit(set -> new StatefulSetBuilder(set)
+                        .editSpec()
+                        .withNewUpdateStrategy()
+                        .withType("Recreate")
+                        .endUpdateStrategy()
+                        .endSpec()
+                        .build());
+        List<String> pods = List.of("cache-0", "cache-1", "rolling-0");
+        pods.forEach(name -> pod(name, "valkey", 6379));
+        start();
+
+        assertEquals(
+                List.of("cache-0"),
+                pods.stream().filter(pod -> source.isRecreated("cache", pod)).toList());
+    }
+
+    @Test
     void a_pod_is_scaled_away_only_outside_the_ordinals_of_a_statefulset_that_still_has_pods() throws Exception {
         statefulSet("cache", OPT_IN, 1, 2);
         statefulSet("paused", OPT_IN, 0, 0);

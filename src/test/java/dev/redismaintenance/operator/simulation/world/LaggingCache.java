@@ -192,7 +192,12 @@ final class LaggingCache implements WatchedPodsAndWorkers {
 
     @Override
     public boolean isKept(String inNamespace, PodFacts pod) {
-        return !isScaledAway(inNamespace, pod.name());
+        return !isScaledAway(inNamespace, pod.name()) && !namespace.recreates;
+    }
+
+    @Override
+    public boolean wouldHold(String inNamespace, PodFacts pod) {
+        return find(inNamespace, pod.name()).isPresent() && !isScaledAway(inNamespace, pod.name());
     }
 
     @Override

@@ -61,6 +61,10 @@ public final class SimulatedNamespace {
     public final Map<String, String> notDrainable = new TreeMap<>();
 
     public ScaleDown scaleDown = new ScaleDown(false);
+
+    /** Whether the StatefulSets have the update strategy Recreate. */
+    public boolean recreates;
+
     public final Pods pods;
     public final InMemoryKubernetes kubernetes;
     public final PausableMigrationExecutor moves = new PausableMigrationExecutor();
