@@ -5,6 +5,7 @@ import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.SlotRanges;
 import dev.redismaintenance.cluster.text.TimeText;
+import dev.redismaintenance.cluster.text.YamlProblem;
 import dev.redismaintenance.cluster.view.Placement;
 import dev.redismaintenance.cluster.view.Position;
 import io.fabric8.kubernetes.client.utils.Serialization;
@@ -168,8 +169,7 @@ public final class SnapshotText {
             return Serialization.unmarshal(text, Object.class);
         } catch (RuntimeException e) {
             // a slip such as a tab or a missing quote comes as an exception of the parser below, which has no common class with the others
-            // which also draws an arrow to the place, over several lines
-            throw new UnreadableSnapshot("it is not YAML: " + String.valueOf(e.getMessage()).replaceAll("[\\s^]+", " ").strip());
+            throw new UnreadableSnapshot("it is not YAML: " + YamlProblem.of(e, text));
         }
     }
 

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import dev.redismaintenance.api.ConnectionSpec;
 import dev.redismaintenance.api.Patterns;
+import dev.redismaintenance.cluster.text.YamlProblem;
 import dev.redismaintenance.kubernetes.pod.PodReader;
 import java.util.regex.Pattern;
 
@@ -27,10 +28,8 @@ final class ConnectionText {
         try {
             connection = STRICT.readValue(text);
         } catch (JsonProcessingException e) {
-            // the text itself may be anything, also a password by mistake
-            throw invalid(bearer, "cannot be read" + (e.getLocation() == null ? "" : " (line " + e.getLocation().getLineNr() + ", column "
-                    + e.getLocation().getColumnNr() + ")") + ". Use a format such as {port: 6379, auth: "
-                    + "{secretName: cache-auth}}");
+            throw invalid(bearer, "cannot be read: " + YamlProblem.of(e, text)
+                    + ". Use a format such as {port: 6379, auth: {secretName: cache-auth}}");
         }
         if (connection == null) {
             throw invalid(bearer, "is empty. Remove it, or use a format such as {port: 6379}");

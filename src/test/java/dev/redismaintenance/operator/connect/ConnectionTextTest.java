@@ -51,6 +51,19 @@ class ConnectionTextTest {
         assertTrue(refused(text).contains(expected), () -> refused(text));
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '~', value = {
+        "{auth: {secretName: s3cret}|a comma or a closing bracket is missing (line 1, column 28)",
+        "{auth: {secretName: 's3cret}}|a quote is not closed (line 1, column 21)",
+        "{auth: {password:s3cret}}|a field is none of passwordKey, secretName, usernameKey (line 1, column ",
+        "{auth: s3cret}|the value of auth has the wrong type (line 1, column 8)",
+        "{port: @s3cret}|a value begins with a special character, and needs quotes (line 1, column 8)",
+        "s3cret|it holds no names with values (line 1, column 1)"})
+    void the_cause_and_its_place_are_named_without_a_word_of_the_text(String text, String expected) {
+        assertTrue(refused(text).contains("cannot be read: " + expected), () -> refused(text));
+        assertFalse(refused(text).contains("s3cret"), () -> refused(text));
+    }
+
     @Test
     void an_empty_one_is_refused() {
         assertTrue(refused("").contains(" of pod cache-0 "));
