@@ -259,10 +259,19 @@ spec:
               reason:
                 description: "The reason for the maintenance, for people who find\
                   \ the node in maintenance. It is shown by kubectl get -o wide, on\
-                  \ the pod and in the snapshot. At most 1024 characters. Default:\
+                  \ the pod and in the snapshot. One line of at most 1024 characters,\
+                  \ without control characters or bidirectional controls. Default:\
                   \ none."
                 maxLength: 1024
                 type: "string"
+                x-kubernetes-validations:
+                - message: "write it in one line, without tabs, control characters\
+                    \ or bidirectional controls; in YAML, use >- in place of | or\
+                    \ >"
+                  optionalOldSelf: true
+                  rule: "!self.matches(r'[\\x00-\\x1f\\x7f-\\x9f\\x{61c}\\x{200e}\\\
+                    x{200f}\\x{2028}-\\x{202e}\\x{2066}-\\x{2069}]') || oldSelf.hasValue()\
+                    \ && oldSelf.value() == self"
               reportCluster:
                 description: "true: this resource starts no maintenance. The operator\
                   \ reads the cluster of the pod every three seconds, and keeps the\

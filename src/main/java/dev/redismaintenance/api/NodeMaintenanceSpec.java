@@ -163,9 +163,11 @@ public class NodeMaintenanceSpec {
             + "CapacityAvailable cannot be overridden. Default: none.")
     private List<String> overrideGates = new ArrayList<>();
 
-    @Size(max = 1024)
+    @Size(max = PrintableText.LONGEST)
+    @ValidationRule(value = PrintableText.RULE, optionalOldSelf = true, message = PrintableText.REFUSAL)
     @JsonPropertyDescription("The reason for the maintenance, for people who find the node in maintenance. It is shown by kubectl "
-            + "get -o wide, on the pod and in the snapshot. At most 1024 characters. Default: none.")
+            + "get -o wide, on the pod and in the snapshot. One line of at most 1024 characters, without control characters or "
+            + "bidirectional controls. Default: none.")
     private String reason;
 
     @JsonPropertyDescription("How to connect to the servers. Unset (the default): the annotation of the pods or their "
