@@ -222,8 +222,9 @@ public enum Reason {
     AuthenticationFailed(HoldPurpose.SHARD,
             "The server refuses the user or password, or requires one and none is configured.",
             "Correct the Secret, or name one for the connection. If a user was lost in a restart of the server, create it again and save "
-                    + "it there. A server keeps the password with which it was started: after a change of the Secret, give the server the "
-                    + "new password, or put the old password back. Clusters with different passwords each need their own connection "
+                    + "it there. A server keeps the password with which it was started: after a change of the Secret or the "
+                    + "configuration file, put the old password back, or add the new one to the server if its clients use that. "
+                    + "Clusters with different passwords each need their own connection "
                     + "annotation, because spec.connection applies to all pods."),
     TlsMismatch(HoldPurpose.SHARD,
             "The operator and the server do not both use TLS, or one does not trust the certificate of the other. Or an update has "

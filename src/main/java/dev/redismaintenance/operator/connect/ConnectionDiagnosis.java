@@ -75,8 +75,8 @@ public final class ConnectionDiagnosis {
                         && auth.getPasswordKey().equals(key))
                 .isPresent()) {
             return ". The pod reads " + login.variable()
-                    + " from the same Secret, but only when its container starts. If the Secret has changed since, set the new "
-                    + "password on the server";
+                    + " from the same Secret, but only when its container starts. If the Secret has changed since and the "
+                    + "clients use its new value, add that to the server. Otherwise name a Secret with the password that they use";
         }
         return ". The pod reads " + login.variable() + " from the Secret " + login.secret()
                 + login.key().map(k -> ", key '" + k + "'").orElse("") + ". To use it, "
