@@ -76,6 +76,12 @@ public record PodFacts(String name, String uid, Optional<String> ip, Optional<St
                 inService, reach.astray(name), revision, sideCars, leave);
     }
 
+    /** The same pod, with the port and the TLS files of its server's configuration file. */
+    public PodFacts with(Listener configured) {
+        return new PodFacts(name, uid, ip, kubernetesNode, zone, nodeClosed, running, ready, terminating, volumes, mark, memoryLimit,
+                connection, inService, reach.with(configured), revision, sideCars, leave);
+    }
+
     /** By which of its containers it is not Ready, in words that follow its name; nothing where the server is what counts. */
     public String besides() {
         return sideCars.isEmpty() ? "" : " (its pod is not Ready because of " + (sideCars.size() == 1 ? "container " : "containers ")

@@ -58,6 +58,12 @@ public record Reach(List<String> ips, Optional<Controller> controller, Listening
         return controller.filter(Controller::statefulSet).map(Controller::name);
     }
 
+    Reach with(Listener configured) {
+        Listening there = new Listening(Optional.of(configured.port()), configured.tls(), "its configuration file", listening.server());
+        return new Reach(ips, controller, there, ofMachine, started, astray, instance, standstill, automatic, ignored, passwords,
+                restartsWithData, container.with(configured.files()), placement);
+    }
+
     Reach astray(String name) {
         return new Reach(ips, controller, listening, ofMachine, started, Optional.of(name), instance, standstill, automatic, ignored,
                 passwords, restartsWithData, container, placement, immutable);

@@ -47,14 +47,19 @@ final class ListeningReader {
     private final Container container;
     private final List<String> words;
 
-    private ListeningReader(Container container) {
+    private ListeningReader(Container container, List<String> words) {
         this.container = container;
-        this.words = words(container);
+        this.words = words;
+    }
+
+    /** Reads these words in place of the container's command. */
+    static Listening read(Container container, List<String> words) {
+        return new ListeningReader(container, words).read();
     }
 
     static Listening read(List<Container> containers) {
         List<Container> servers = servers(containers);
-        return servers.size() == 1 ? new ListeningReader(servers.get(0)).read()
+        return servers.size() == 1 ? read(servers.get(0), words(servers.get(0)))
                 : new Listening(Optional.empty(), false, "its containers " + containers.stream().map(Container::getName).collect(Collectors.joining(", "))
                         + " leave open which of them is the server");
     }

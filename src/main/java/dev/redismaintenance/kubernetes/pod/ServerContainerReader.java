@@ -39,10 +39,10 @@ final class ServerContainerReader {
     private final SecretMountResolver files;
     private final List<String> words;
 
-    private ServerContainerReader(PodSpec pod, Container container) {
+    private ServerContainerReader(PodSpec pod, Container container, List<String> words) {
         this.container = container;
         this.files = new SecretMountResolver(pod, container);
-        this.words = ListeningReader.words(container);
+        this.words = words;
     }
 
     static ServerContainer read(Pod pod, ServerContainerStatus status) {
@@ -50,13 +50,30 @@ final class ServerContainerReader {
         return new ServerContainer(
                 Objects.requireNonNullElse(pod.getMetadata().getNamespace(), ""),
                 server.map(Container::getName),
-                server.map(one -> new ServerContainerReader(pod.getSpec(), one).tls())
+                server.map(one -> tls(pod.getSpec(), one, ListeningReader.words(one)))
                         .orElse(TlsFiles.NONE),
                 server.flatMap(one -> ListeningReader.variable(one, PEERS)).isPresent(),
                 status.mayHaveData(),
                 PodDataDetector.mounts(
                         pod, server.map(List::of).orElse(pod.getSpec().getContainers())),
-                isResizePending(pod));
+                isResizePending(pod),
+                server.filter(one -> mayHaveFile(pod.getSpec(), one)).isPresent());
+    }
+
+    /** Returns whether the pod may give its server a configuration file. The pod cache keeps only this. */
+    static boolean mayHaveFile(PodSpec pod, Container server) {
+        return Stream.concat(pod.getInitContainers().stream(), Stream.of(server))
+                        .anyMatch(container -> new MountResolver(pod, container)
+                                .objectMounts()
+                                .findAny()
+                                .isPresent())
+                || pod.getInitContainers().stream()
+                        .anyMatch(init -> ListeningReader.words(init).contains("requirepass"));
+    }
+
+    /** @param words the server's arguments */
+    static TlsFiles tls(PodSpec pod, Container container, List<String> words) {
+        return new ServerContainerReader(pod, container, words).tls();
     }
 
     /**
