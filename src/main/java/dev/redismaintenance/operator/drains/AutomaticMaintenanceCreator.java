@@ -2,6 +2,7 @@ package dev.redismaintenance.operator.drains;
 
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.api.NodeMaintenanceSpec;
+import dev.redismaintenance.api.PrintableText;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.pod.StopRequest;
 import dev.redismaintenance.kubernetes.Kubernetes;
@@ -32,7 +33,7 @@ record AutomaticMaintenanceCreator(Kubernetes kubernetes, String namespace) {
     void createForWorker(String worker, String why, boolean webhook, boolean deadline) throws KubernetesException {
         NodeMaintenanceSpec spec = new NodeMaintenanceSpec();
         spec.setNodeName(worker);
-        spec.setReason(why);
+        spec.setReason(PrintableText.of(why));
         create(
                 worker,
                 spec,
@@ -43,7 +44,7 @@ record AutomaticMaintenanceCreator(Kubernetes kubernetes, String namespace) {
     void createForPod(PodFacts pod, StopRequest.Kind kind, Map<String, String> annotations) throws KubernetesException {
         NodeMaintenanceSpec spec = new NodeMaintenanceSpec();
         spec.setPodName(pod.name());
-        spec.setReason(why(pod, kind));
+        spec.setReason(PrintableText.of(why(pod, kind)));
         create(pod.name(), spec, Optional.of(kind), annotations);
     }
 

@@ -3,6 +3,7 @@ package dev.redismaintenance.operator.resource;
 import dev.redismaintenance.api.Mode;
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.api.NodeMaintenanceSpec;
+import dev.redismaintenance.api.PrintableText;
 import dev.redismaintenance.cluster.pod.Mark;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.plan.MaintenanceScope;
@@ -179,6 +180,8 @@ public final class Children {
         spec.setOverrideGates(List.of());
         spec.setEvictPods(null);
         spec.setGiveUpWhenRefused(false);
+        // the owner may be older than the rule against control characters
+        spec.setReason(PrintableText.of(owner.getReason()));
         return spec;
     }
 
