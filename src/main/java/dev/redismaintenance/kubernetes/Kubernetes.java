@@ -15,6 +15,7 @@ import dev.redismaintenance.cluster.view.Placement;
 import dev.redismaintenance.cluster.view.SnapshotRequestList;
 import dev.redismaintenance.cluster.view.PlacementRepairProgress;
 import dev.redismaintenance.snapshot.Snapshot;
+import io.fabric8.kubernetes.api.model.PodSpec;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -134,6 +135,16 @@ public interface Kubernetes extends Machines {
 
     /** The decoded values of a Secret. */
     Optional<Map<String, String>> secret(String namespace, String name) throws KubernetesException;
+
+    /** Returns the values of a ConfigMap, including those of {@code binaryData}. */
+    default Optional<Map<String, String>> configMap(String namespace, String name) throws KubernetesException {
+        return Optional.empty();
+    }
+
+    /** Reads the whole spec of a pod from the API server. Returns empty if the pod is gone or was replaced. */
+    default Optional<PodSpec> specOf(String namespace, PodFacts pod) throws KubernetesException {
+        return Optional.empty();
+    }
 
     /** What a StatefulSet's own annotation {@link PodReader#CONNECTION} says; not that of its pod template. */
     Optional<String> connectionOf(String namespace, String statefulSet) throws KubernetesException;

@@ -19,10 +19,14 @@ import java.util.stream.Collectors;
 
 /**
  * Writes the shell commands that a person can run to send Redis commands to servers. The shell commands take the
- * password from the pod's own environment or files, so no message contains a password.
+ * password from the pod's own environment or files, or else from the person's shell, so no message contains a password.
  */
 public final class CliCommand {
     private static final Pattern VARIABLE = Pattern.compile("[A-Za-z_]\\w*");
+    /** The password passes through standard input, because the arguments of {@code kubectl exec} appear in the audit log. */
+    private static final String FROM_PERSON = "printf '%s\\n' \"${PASSWORD:?set it to the present password}\"";
+
+    private static final String FROM_INPUT = "IFS= read -r REDISCLI_AUTH || exit; export REDISCLI_AUTH; ";
 
     private CliCommand() {}
 
@@ -41,15 +45,18 @@ public final class CliCommand {
     public static String script(
             Collection<Member> servers, String input, boolean verifies, UnaryOperator<String> script) {
         Map<String, List<String>> pods = new LinkedHashMap<>();
+        boolean asks = servers.stream().anyMatch(server -> server.credentials().fromFile());
         servers.stream().sorted(Comparator.comparing(Member::name)).forEach(server -> {
             Reach reach = server.pod().orElseThrow().reach();
-            String arguments = option(
-                            "-n", Optional.of(reach.container().namespace()).filter(name -> !name.isEmpty()))
-                    + option("-c", reach.container().name())
-                    + " -- sh -c " + ShellText.quote(password(reach) + script.apply(cli(server, reach, verifies)));
+            String login = server.credentials().fromFile() ? FROM_INPUT : (asks ? "read -r _; " : "") + password(reach);
+            String arguments =
+                    option("-n", Optional.of(reach.container().namespace()).filter(name -> !name.isEmpty()))
+                            + option("-c", reach.container().name())
+                            + " -- sh -c " + ShellText.quote(login + script.apply(cli(server, reach, verifies)));
             pods.computeIfAbsent(arguments, none -> new ArrayList<>()).add(ShellText.quote(server.name()));
         });
-        String exec = input.isEmpty() ? "kubectl exec " : input + " | kubectl exec -i ";
+        String piped = !asks ? input : input.isEmpty() ? FROM_PERSON : "{ " + FROM_PERSON + "; " + input + "; }";
+        String exec = piped.isEmpty() ? "kubectl exec " : piped + " | kubectl exec -i ";
         return pods.entrySet().stream()
                 .map(e -> e.getValue().size() == 1
                         ? exec + e.getValue().get(0) + e.getKey()
@@ -65,6 +72,7 @@ public final class CliCommand {
                 ? "valkey-cli"
                 : "redis-cli";
         Optional<String> user = source(reach)
+                .filter(source -> !server.credentials().fromFile())
                 .flatMap(PasswordSource::user)
                 .filter(PasswordSource.User.Named.class::isInstance)
                 .map(named -> ((PasswordSource.User.Named) named).name());

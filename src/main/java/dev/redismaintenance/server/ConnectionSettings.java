@@ -11,10 +11,16 @@ import java.util.stream.Stream;
  * @param password  as its Secret has it; empty is none
  * @param source    the Secret and key of the password, in words
  * @param recipient the pod in whose spec the password was found; empty for a configured one, which is for the whole cluster
+ * @param fromFile  the password was found in the pod's configuration file, and in none of its variables
  */
 public record ConnectionSettings(Optional<String> user, Optional<String> password, Optional<Tls> tls, Optional<String> source,
-        Optional<LoginAddressCheck> recipient) {
+        Optional<LoginAddressCheck> recipient, boolean fromFile) {
     public static final ConnectionSettings PLAIN = new ConnectionSettings(Optional.empty(), Optional.empty(), Optional.empty());
+
+    public ConnectionSettings(Optional<String> user, Optional<String> password, Optional<Tls> tls, Optional<String> source,
+            Optional<LoginAddressCheck> recipient) {
+        this(user, password, tls, source, recipient, false);
+    }
 
     public ConnectionSettings(Optional<String> user, Optional<String> password, Optional<Tls> tls) {
         this(user, password, tls, Optional.empty(), Optional.empty());
@@ -55,12 +61,12 @@ public record ConnectionSettings(Optional<String> user, Optional<String> passwor
     }
 
     public ConnectionSettings with(Tls other) {
-        return new ConnectionSettings(user, password, Optional.of(other), source, recipient);
+        return new ConnectionSettings(user, password, Optional.of(other), source, recipient, fromFile);
     }
 
     /** The same with the word that was taken. */
     public ConnectionSettings with(String taken) {
-        return new ConnectionSettings(user, Optional.of(taken), tls, source, recipient);
+        return new ConnectionSettings(user, Optional.of(taken), tls, source, recipient, fromFile);
     }
 
     @Override

@@ -56,10 +56,15 @@ public record ServerProfile(
      *
      * @param password the number of the default user's password
      * @param authority the number of the certificate authority that vouches for the server
+     * @param fromFile whether the password is the one in the configuration file. The pod's variables then do not have it
      */
-    public record Credentials(int password, int authority) {
+    public record Credentials(int password, int authority, boolean fromFile) {
         public static final Credentials UNKNOWN = new Credentials(0, 0);
         public static final int NO_PASSWORD = -1;
+
+        public Credentials(int password, int authority) {
+            this(password, authority, false);
+        }
     }
 
     public ServerProfile {

@@ -60,6 +60,7 @@ import io.fabric8.kubernetes.api.model.ObjectReference;
 import io.fabric8.kubernetes.api.model.ObjectReferenceBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
+import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
 import io.fabric8.kubernetes.api.model.coordination.v1.LeaseBuilder;
@@ -79,6 +80,7 @@ import java.util.Base64;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -418,8 +420,28 @@ public final class Fabric8Kubernetes extends Fabric8Machines implements Kubernet
     @Override
     public Optional<Map<String, String>> secret(String namespace, String name) throws KubernetesException {
         return ApiCalls.get("secrets", client.secrets().inNamespace(namespace).withName(name))
-                .map(s -> Optional.ofNullable(s.getData()).orElse(Map.of()).entrySet().stream().collect(Collectors.toMap(Map.Entry::getKey,
-                        e -> new String(Base64.getMimeDecoder().decode(e.getValue()), StandardCharsets.UTF_8))));
+                .map(secret -> decoded(secret.getData()));
+    }
+
+    /** kubectl stores a file in {@code binaryData} if it is not UTF-8, which one accent in a comment can cause. */
+    @Override
+    public Optional<Map<String, String>> configMap(String namespace, String name) throws KubernetesException {
+        return ApiCalls.get("configmaps", client.configMaps().inNamespace(namespace).withName(name)).map(map -> {
+            Map<String, String> values = new HashMap<>(decoded(map.getBinaryData()));
+            Optional.ofNullable(map.getData()).ifPresent(values::putAll);
+            return values;
+        });
+    }
+
+    private static Map<String, String> decoded(Map<String, String> data) {
+        return Optional.ofNullable(data).orElse(Map.of()).entrySet().stream().collect(Collectors.toMap(Map.Entry::getKey,
+                e -> new String(Base64.getMimeDecoder().decode(e.getValue()), StandardCharsets.UTF_8)));
+    }
+
+    @Override
+    public Optional<PodSpec> specOf(String namespace, PodFacts pod) throws KubernetesException {
+        return ApiCalls.get("pods", client.pods().inNamespace(namespace).withName(pod.name()))
+                .filter(found -> pod.uid().equals(found.getMetadata().getUid())).map(Pod::getSpec);
     }
 
     @Override

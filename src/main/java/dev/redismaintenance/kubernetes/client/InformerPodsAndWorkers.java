@@ -69,6 +69,7 @@ public record InformerPodsAndWorkers(Informers informers, Set<String> removalTai
 
     private boolean mayHavePassword(String namespace, PodFacts pod) {
         return !pod.reach().passwords().isEmpty()
+                || pod.reach().container().mayHaveConfiguration()
                 || !pod.reach().container().tls().secrets().isEmpty()
                 || pod.connection()
                         .or(() -> statefulSet(namespace, pod).flatMap(StatefulSetFacts::connection))

@@ -7,10 +7,18 @@ import java.util.Optional;
  * A Redis user with its password. {@link #toString} never shows the password.
  *
  * @param user the ACL user, or empty for the default user
- * @param source names the Secret and the key of the password, for messages
- * @param key the Secret key that the pod's spec refers to, or empty if the password comes from the connection settings
+ * @param source names the object and the key of the password, for messages
  */
-record Login(Optional<String> user, String password, String source, Optional<PasswordSource> key) {
+record Login(Optional<String> user, String password, String source, Origin origin) {
+    sealed interface Origin {
+        record Settings() implements Origin {}
+
+        record SecretKey(PasswordSource key) implements Origin {}
+
+        /** @param where the object and the key of the pod's configuration file, in words */
+        record File(String where) implements Origin {}
+    }
+
     /** Returns whether both logins have the same user and password, whatever their sources are. */
     boolean isSameAs(Login other) {
         return user.equals(other.user) && password.equals(other.password);

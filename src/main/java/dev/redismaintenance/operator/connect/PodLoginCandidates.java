@@ -7,6 +7,7 @@ import dev.redismaintenance.kubernetes.pod.PodReader;
 import dev.redismaintenance.server.Endpoint;
 import dev.redismaintenance.server.ServerException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,18 +17,20 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Finds the Redis users and passwords to try for one server, in the Secrets that its pod refers to. It also explains
- * why none of them has worked. A new instance is created each time the operator reads the state of a cluster.
+ * Finds the Redis users and passwords to try for one server, in the Secrets and configuration files that its pod refers
+ * to. It also explains why none of them has worked. A new instance is created for each observation.
  */
 final class PodLoginCandidates {
     /** The number of passwords to try is limited, because each wrong password adds an entry to the server's ACL log. */
     private static final int MOST_PASSWORDS = 3;
 
     private final SecretValues secrets;
+    private final PodConfigurations configurations;
     private final PodFacts pod;
     private final Map<String, String> unusable = new LinkedHashMap<>();
 
-    PodLoginCandidates(SecretValues secrets, PodFacts pod) {
+    PodLoginCandidates(SecretValues secrets, PodConfigurations configurations, PodFacts pod) {
+        this.configurations = configurations;
         this.secrets = secrets;
         this.pod = pod;
     }
@@ -54,11 +57,41 @@ final class PodLoginCandidates {
         return Optional.empty();
     }
 
+    /** Tries the passwords in the pod's configuration files. */
+    Optional<NodeReport> tryFiles(Attempt attempt) throws ServerException {
+        for (Login login : inFiles()) {
+            Optional<NodeReport> report = attempt.with(login);
+            if (report.isPresent()) {
+                return report;
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Returns what the source of a remembered login says now. */
+    Optional<Login> presentValueOf(Login last) {
+        List<Login> present =
+                last.origin() instanceof Login.Origin.SecretKey(PasswordSource key) ? read(key) : inFiles();
+        return present.stream()
+                .filter(login -> login.user().equals(last.user()))
+                .min(Comparator.comparing(login -> !login.isSameAs(last)));
+    }
+
+    private List<Login> inFiles() {
+        return configurations.passwords(pod).found().stream()
+                .map(password -> new Login(
+                        Optional.empty(),
+                        password.value(),
+                        password.source() + " (configuration of the pod)",
+                        new Login.Origin.File(password.source())))
+                .toList();
+    }
+
     /**
      * Returns the logins to try with this password. The default user comes first, because that user usually has all
      * permissions.
      */
-    List<Login> read(PasswordSource source) {
+    private List<Login> read(PasswordSource source) {
         Optional<String> password = value(source);
         if (password.isEmpty()) {
             return List.of();
@@ -68,7 +101,7 @@ final class PodLoginCandidates {
         Optional<String> user = source.user().flatMap(this::name).filter(name -> !name.equals("default"));
         return Stream.of(Optional.<String>empty(), user)
                 .distinct()
-                .map(one -> new Login(one, password.get(), text, Optional.of(source)))
+                .map(one -> new Login(one, password.get(), text, new Login.Origin.SecretKey(source)))
                 .toList();
     }
 
@@ -99,12 +132,15 @@ final class PodLoginCandidates {
      * Secret was unusable.
      */
     Optional<String> diagnosis(Endpoint server, List<Login> refused) {
-        List<String> tried = refused.stream()
-                .flatMap(login -> login.key().stream())
-                .distinct()
-                .map(this::describeRefused)
-                .toList();
-        if (tried.isEmpty() && unusable.isEmpty()) {
+        List<String> tried =
+                refused.stream().flatMap(this::describeRefused).distinct().toList();
+        // A Secret that is both a variable and a part of the configuration is named once.
+        Stream<String> ofFiles = configurations.passwords(pod).problems().stream()
+                .filter(problem ->
+                        unusable.keySet().stream().noneMatch(secret -> problem.contains("Secret " + secret + ",")));
+        List<String> problems =
+                Stream.concat(unusable.values().stream(), ofFiles).toList();
+        if (tried.isEmpty() && problems.isEmpty()) {
             return Optional.empty();
         }
         List<String> sentences = new ArrayList<>();
@@ -113,12 +149,34 @@ final class PodLoginCandidates {
         } else {
             sentences.add(server + " refuses the password of its pod, which reads " + String.join(", and ", tried));
         }
-        sentences.addAll(unusable.values());
-        sentences.add(
-                tried.isEmpty()
-                        ? "To use another Secret or a user, set auth in the annotation " + PodReader.CONNECTION
-                        : "If the Secret has changed, give the server the new password: ACL SETUSER default '>NEW-PASSWORD'");
+        sentences.addAll(problems);
+        sentences.add(advice(refused));
         return Optional.of(String.join(". ", sentences));
+    }
+
+    /**
+     * A server may never have used the password that its pod seems to give it. So the advice adds a password only if the
+     * clients have it, and never removes one.
+     */
+    private String advice(List<Login> refused) {
+        String annotation = "set auth in the annotation " + PodReader.CONNECTION;
+        if (refused.isEmpty()) {
+            return "To use another Secret or a user, " + annotation;
+        }
+        String nameIt = "put the password that the clients use into a Secret, and " + annotation;
+        return inFiles().isEmpty()
+                ? "If the Secret has changed and the clients use its new value, add that to the server: "
+                        + "ACL SETUSER default '>NEW-PASSWORD'. Otherwise " + nameIt
+                : "If the configuration has changed since the server started, put the old one back. Otherwise "
+                        + nameIt;
+    }
+
+    private Stream<String> describeRefused(Login login) {
+        return switch (login.origin()) {
+            case Login.Origin.SecretKey secret -> Stream.of(describeRefused(secret.key()));
+            case Login.Origin.File file -> Stream.of("its configuration from " + file.where());
+            case Login.Origin.Settings _ -> Stream.empty();
+        };
     }
 
     private String describeRefused(PasswordSource source) {

@@ -19,8 +19,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 
 /**
- * Logs in to each server with the password that its container takes from a Secret, unless the connection settings have
- * a password. An instance is used for one observation only.
+ * Logs in to each server with the password that its container takes from a Secret or a configuration file, unless
+ * the connection settings have a password. An instance is used for one observation only.
  *
  * <ul>
  * <li>A pod is sent only the passwords that its own spec or the template of its StatefulSet refers to. The pod
@@ -35,32 +35,34 @@ public final class PodPasswordLogins {
     private final Kubernetes kubernetes;
     private final String namespace;
     private final AcceptedCredentials<Login> accepted;
-    private final AcceptedCredentials<ConnectionSettings.Tls> acceptedTls;
+    private final PodMemory memory;
     private final LongSupplier nanoTime;
     private final long began;
     private final SecretValues secrets;
+    private final PodConfigurations configurations;
     private final PasswordRecipients recipients;
 
     PodPasswordLogins(
             Kubernetes kubernetes,
             String namespace,
             Optional<RequestedConnection> requested,
-            AcceptedCredentials<Login> accepted,
-            AcceptedCredentials<ConnectionSettings.Tls> acceptedTls,
+            PodMemory memory,
             LongSupplier nanoTime) {
-        this.acceptedTls = acceptedTls;
+        this.memory = memory;
         this.kubernetes = kubernetes;
         this.namespace = namespace;
-        this.accepted = accepted;
+        this.accepted = memory.logins();
         this.nanoTime = nanoTime;
         this.began = nanoTime.getAsLong();
         this.secrets = new SecretValues(kubernetes, namespace);
+        this.configurations = new PodConfigurations(secrets, memory.specs());
         this.recipients = new PasswordRecipients(new NamedSecretPolicy(kubernetes, namespace), requested, accepted);
     }
 
     public LoginStrategy with(ConnectionChoice choice) {
-        return recipients.guard(
-                choice, new PodCertificateLogins(new OwnLogins(choice), choice, secrets, acceptedTls, this::recipient));
+        LoginStrategy secured = new PodCertificateLogins(
+                new OwnLogins(choice), choice, secrets, memory.certificates(), this::recipient);
+        return recipients.guard(choice, new PodListenerLogins(secured, choice, configurations, memory.listeners()));
     }
 
     public PasswordRecipients recipients() {
@@ -147,7 +149,7 @@ public final class PodPasswordLogins {
                     settings.user(),
                     settings.password().orElseThrow(),
                     settings.source().orElse(""),
-                    Optional.empty());
+                    new Login.Origin.Settings());
             Optional<Login> earlier =
                     accepted.of(pod).filter(last -> last.source().equals(present.source()) && !last.isSameAs(present));
             Optional<NodeReport> report =
@@ -168,8 +170,8 @@ public final class PodPasswordLogins {
         }
 
         NodeReport withFound() throws ServerException {
-            PodLoginCandidates logins = new PodLoginCandidates(secrets, pod);
-            Optional<Login> last = accepted.of(pod).filter(login -> login.key().isPresent());
+            PodLoginCandidates logins = new PodLoginCandidates(secrets, configurations, pod);
+            Optional<Login> last = accepted.of(pod).filter(login -> !(login.origin() instanceof Login.Origin.Settings));
             Optional<NodeReport> report = last.isPresent() ? withAccepted(last.get(), logins) : Optional.empty();
             if (report.isPresent()) {
                 return report.get();
@@ -195,6 +197,7 @@ public final class PodPasswordLogins {
 
         private Optional<NodeReport> withEach(PodLoginCandidates logins) throws ServerException {
             Optional<NodeReport> report = logins.tryEach(pod.reach().passwords(), login -> logIn(login, false));
+            report = report.isPresent() ? report : logins.tryFiles(login -> logIn(login, false));
             return report.isPresent() ? report : logins.tryEach(secrets.ofTemplate(pod), login -> logIn(login, false));
         }
 
@@ -217,9 +220,7 @@ public final class PodPasswordLogins {
         }
 
         private Optional<NodeReport> withAccepted(Login last, PodLoginCandidates logins) throws ServerException {
-            Optional<Login> present = logins.read(last.key().orElseThrow()).stream()
-                    .filter(login -> login.user().equals(last.user()))
-                    .findFirst();
+            Optional<Login> present = logins.presentValueOf(last);
             boolean outdated = present.filter(last::isSameAs).isEmpty();
             Optional<NodeReport> report = outdated && present.isPresent() && accepted.isRetryDue(pod)
                     ? logIn(present.get(), false)
@@ -236,7 +237,8 @@ public final class PodPasswordLogins {
                     Optional.of(login.password()),
                     server.settings().tls(),
                     Optional.of((outdated ? "an earlier value of " : "") + login.source()),
-                    Optional.of(recipient(pod)));
+                    Optional.of(recipient(pod)),
+                    login.origin() instanceof Login.Origin.File);
             Endpoint endpoint = new Endpoint(server.host(), server.port(), settings);
             PodEndpoint place = new PodEndpoint(pod.name(), server);
             // The login is recorded before the query. It stays in use if the server fails for a reason other than

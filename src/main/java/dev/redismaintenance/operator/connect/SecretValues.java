@@ -5,16 +5,19 @@ import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.pod.TlsFiles;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
+import dev.redismaintenance.kubernetes.pod.ReferencedObjects.Kind;
+import dev.redismaintenance.kubernetes.pod.ReferencedObjects.Name;
+import io.fabric8.kubernetes.api.model.PodSpec;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Reads each Secret at most once for one observation, however many pods refer to it. */
+/** Reads each Secret and ConfigMap at most once for one observation, however many pods refer to it. */
 final class SecretValues {
     private final Kubernetes kubernetes;
     private final String namespace;
-    private final Map<String, Optional<Map<String, String>>> secrets = new HashMap<>();
+    private final Map<Name, Optional<Map<String, String>>> objects = new HashMap<>();
     private final Map<String, List<PasswordSource>> templates = new HashMap<>();
     private final Map<String, KubernetesException> failures = new HashMap<>();
 
@@ -67,27 +70,45 @@ final class SecretValues {
         try {
             return kubernetes.passwordsOf(namespace, statefulSet);
         } catch (KubernetesException e) {
-            // This key cannot collide with the name of a Secret, because no such name contains a slash.
-            failures.put("statefulsets/" + statefulSet, e);
+            failures.put("StatefulSet " + statefulSet, e);
             return List.of();
         }
     }
 
+    /** Returns empty if the pod is gone, or if it cannot be read, which {@link #requireRead} then reports. */
+    synchronized Optional<PodSpec> specOf(PodFacts pod) {
+        try {
+            return kubernetes.specOf(namespace, pod);
+        } catch (KubernetesException e) {
+            failures.put("Pod " + pod.name(), e);
+            return Optional.empty();
+        }
+    }
+
     private Optional<Map<String, String>> secret(String name) throws InvalidConnection {
-        if (!secrets.containsKey(name) && !failures.containsKey(name)) {
+        return keysOf(new Name(Kind.Secret, name));
+    }
+
+    synchronized Optional<Map<String, String>> keysOf(Name object) throws InvalidConnection {
+        if (!objects.containsKey(object) && !failures.containsKey(object.toString())) {
             try {
-                secrets.put(name, kubernetes.secret(namespace, name));
+                objects.put(
+                        object,
+                        switch (object.kind()) {
+                            case Secret -> kubernetes.secret(namespace, object.name());
+                            case ConfigMap -> kubernetes.configMap(namespace, object.name());
+                        });
             } catch (KubernetesException e) {
-                failures.put(name, e);
+                failures.put(object.toString(), e);
             }
         }
-        KubernetesException failure = failures.get(name);
+        KubernetesException failure = failures.get(object.toString());
         if (failure == null) {
-            return secrets.get(name);
+            return objects.get(object);
         }
         throw new InvalidConnection(
                 failure.forbidden()
-                        ? "the operator may not read it. Grant the operator's ServiceAccount get on the Secret " + name
+                        ? "the operator may not read it. Grant the operator's ServiceAccount get on the " + object
                                 + " in namespace " + namespace
                         : "it cannot be read: " + failure.getMessage());
     }

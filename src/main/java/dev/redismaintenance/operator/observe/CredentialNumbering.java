@@ -39,7 +39,9 @@ final class CredentialNumbering {
                 (id, report) -> report.with(report.profile()
                         .with(new ServerProfile.Credentials(
                                 number(passwords.get(id), allPasswords),
-                                number(authorities.get(id), allAuthorities)))));
+                                number(authorities.get(id), allAuthorities),
+                                endpoints.containsKey(id)
+                                        && endpoints.get(id).settings().fromFile()))));
     }
 
     /** @param secret the password or CA certificate, or null if it is unknown */

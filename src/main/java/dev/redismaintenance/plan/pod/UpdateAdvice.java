@@ -123,6 +123,7 @@ final class UpdateAdvice {
         }
         Reach reach = updated.pod().orElseThrow().reach();
         Optional<String> fromSecret = CliCommand.source(reach)
+                .filter(key -> !updated.credentials().fromFile())
                 .map(key -> "kubectl get secret " + ShellText.quote(key.secret()) + " -n "
                         + ShellText.quote(reach.container().namespace()) + " -o "
                         + ShellText.quote("jsonpath={.data." + key.key().replace(".", "\\.") + "}")

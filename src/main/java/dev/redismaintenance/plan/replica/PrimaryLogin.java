@@ -75,11 +75,13 @@ final class PrimaryLogin {
                 .filter(m -> m.pod().isPresent() && lacksPassword(m, primary))
                 .toList();
         boolean known = servers.stream()
-                .allMatch(m -> CliCommand.source(m.pod().orElseThrow().reach()).isPresent());
+                .allMatch(m -> m.credentials().fromFile()
+                        || CliCommand.source(m.pod().orElseThrow().reach()).isPresent());
+        boolean asks = !known || servers.stream().anyMatch(m -> m.credentials().fromFile());
         String login = known ? "" : "export REDISCLI_AUTH=\"$(cat)\"; ";
         return replica.name() + " cannot replicate, because it has no " + setting + " and " + primary.name()
                 + " demands a password. Add " + setting + " to the configuration of the servers, and set it now"
-                + (known ? ": " : " (with the password in the variable PASSWORD): ")
+                + (asks ? " (with the password in the variable PASSWORD): " : ": ")
                 + CliCommand.script(
                         servers,
                         known ? "" : "printf %s \"$PASSWORD\"",

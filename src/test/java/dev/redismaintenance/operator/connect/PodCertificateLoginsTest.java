@@ -108,6 +108,22 @@ class PodCertificateLoginsTest {
     }
 
     @Test
+    void tls_that_only_the_configuration_file_names_is_found_and_plain_text_is_tried_only_once() throws Exception {
+        cluster.secrets.put(
+                "certs", Map.of("ca.crt", "ca 1", "tls.crt", "cert 1", "tls.key", "key 1", "redis.conf", """
+                port 0
+                tls-port 6379
+                tls-cert-file /tls/tls.crt
+                tls-key-file /tls/tls.key
+                tls-ca-cert-file /tls/ca.crt
+                """));
+        PodFacts pod = pod("cache-0", "certs", "args: [/tls/redis.conf]");
+        assertEquals(accepted, observe(pod));
+        assertEquals(accepted, observe(pod));
+        assertEquals(List.of("plain", accepted, accepted), shown);
+    }
+
+    @Test
     void files_that_the_server_does_not_use_are_not_read() throws Exception {
         accepted = "plain";
 

@@ -194,7 +194,7 @@ class PodPasswordLoginsTest {
     void a_rotated_secret_is_explained_and_used_as_soon_as_the_server_has_it() throws Exception {
         PodFacts pod = pod(ENV);
         cluster.secrets.put("auth", Map.of("pw", "new-s3cret"));
-        assertFails(pod, "If the Secret has changed, give the server the new password");
+        assertFails(pod, "If the Secret has changed and the clients use its new value, add that to the server");
         required = "new-s3cret";
         assertEquals(Optional.of("new-s3cret"), observe(pod).password());
     }
@@ -304,6 +304,82 @@ class PodPasswordLoginsTest {
         now += AcceptedCredentials.UNUSED.toNanos() + 1;
         finder.expire();
         assertFails(pod, "there is no such Secret");
+    }
+
+    private PodFacts withFile(String file, String more) {
+        cluster.configMaps.put("conf", Map.of("redis.conf", file));
+        return cluster.add(
+                "cache-0",
+                IP,
+                more + "volumes: [{name: conf, configMap: {name: conf}}], containers: [{name: server, "
+                        + "args: [/conf/redis.conf], volumeMounts: [{name: conf, mountPath: /conf}], " + ENV + "}]");
+    }
+
+    @Test
+    void the_password_of_the_mounted_file_follows_those_of_the_variables_and_outlives_a_change_of_the_file()
+            throws Exception {
+        required = "${REDIS_PASSWORD}";
+        PodFacts pod = withFile("requirepass " + required, "");
+        ConnectionSettings found = observe(pod);
+        assertEquals(Optional.of("ConfigMap conf, key redis.conf (configuration of the pod)"), found.source());
+        assertTrue(found.fromFile());
+        assertEquals(found, observe(pod));
+        assertEquals(List.of(NONE, "s3cret", required, required), received);
+        cluster.configMaps.put("conf", Map.of("redis.conf", "requirepass new"));
+        assertTrue(observe(pod).source().orElseThrow().startsWith("an earlier value of ConfigMap conf"));
+    }
+
+    @Test
+    void a_refused_password_of_a_file_is_named_by_its_key_and_nobody_is_told_to_change_the_server() {
+        required = "another";
+        String message = assertThrows(ServerException.class, () -> observe(withFile("requirepass of-the-file", "")))
+                .getMessage();
+        assertTrue(
+                message.contains("ConfigMap conf, key redis.conf")
+                        && message.contains("the password that the clients use"),
+                message);
+        assertFalse(message.contains("of-the-file") || message.contains("SETUSER"), message);
+    }
+
+    @Test
+    void a_file_that_is_gone_or_exceeds_a_limit_is_named() {
+        required = "another";
+        PodFacts pod = withFile("include /conf/redis.conf", "");
+        assertFails(pod, "does not read the pod's configuration, because it includes more than 64 files");
+        cluster.configMaps.clear();
+        assertFails(pod, "Its pod refers to the ConfigMap conf, but it does not exist");
+    }
+
+    private List<Integer> portsAsked(PodFacts pod) throws Exception {
+        List<Integer> ports = new ArrayList<>();
+        ConnectionChoice choice = ConnectionChoice.of(cluster.api(), "ns", requested, List.of(pod));
+        Endpoint place = new Endpoint(IP, choice.port(), ConnectionSettings.PLAIN);
+        LoginStrategy logins = finder.in("ns", Optional.empty()).with(choice);
+        logins.ask(pod, place, login -> {
+            ports.add(login.port());
+            if (login.port() != 7000) {
+                throw new ServerException(ServerException.Kind.Unreachable, "closed");
+            }
+            return server(login);
+        });
+        assertEquals(7000, logins.used(pod, place).port());
+        return ports;
+    }
+
+    @Test
+    void the_port_of_the_file_is_tried_after_the_default_and_then_kept() throws Exception {
+        PodFacts pod = withFile("port 7000", "");
+        assertEquals(List.of(6379, 7000, 7000), portsAsked(pod));
+        cluster.configMaps.put("conf", Map.of("redis.conf", "port 7001"));
+        assertEquals(List.of(7000), portsAsked(pod));
+    }
+
+    @Test
+    void the_port_of_the_file_counts_neither_with_host_network_nor_against_the_annotation() throws Exception {
+        assertThrows(ServerException.class, () -> portsAsked(withFile("port 7000", "hostNetwork: true, ")));
+        requested = Optional.of(ConnectionText.read("the test", "{port: 6379}"));
+        assertThrows(ServerException.class, () -> portsAsked(withFile("port 7000", "")));
+        assertEquals(List.of(), received);
     }
 
     private PodFacts ofStatefulSet(String name, String container) {

@@ -19,10 +19,11 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** A Kubernetes API with pods and Secrets only. Its pods run on the Node {@code worker}, and are read as the operator reads them. */
+/** A Kubernetes API with pods, Secrets and ConfigMaps. Its pods run on the Node {@code worker}, and are read as by the operator. */
 public final class PodsAndSecrets {
     public final Map<String, Pod> pods = new TreeMap<>();
     public final Map<String, Map<String, String>> secrets = new HashMap<>();
+    public final Map<String, Map<String, String>> configMaps = new HashMap<>();
     public final Map<String, KubernetesException> failingSecrets = new HashMap<>();
     public final Map<String, List<PasswordSource>> templates = new HashMap<>();
     public final Set<String> labelledSecrets = new HashSet<>();
@@ -66,6 +67,10 @@ public final class PodsAndSecrets {
                     case "hints" -> PodFailureHintsReader.read(pods.get(args[1]), Instant.EPOCH);
                     case "passwordsOf" -> templates.getOrDefault(args[1], List.of());
                     case "secret" -> secret((String) args[1]);
+                    case "configMap" -> Optional.ofNullable(configMaps.get(args[1]));
+                    case "specOf" ->
+                        Optional.ofNullable(pods.get(((PodFacts) args[1]).name()))
+                                .map(Pod::getSpec);
                     default -> throw new UnsupportedOperationException(method.getName());
                 });
     }
