@@ -61,7 +61,7 @@ public record Reach(List<String> ips, Optional<Controller> controller, Listening
     Reach with(Listener configured) {
         Listening there = new Listening(Optional.of(configured.port()), configured.tls(), "its configuration file", listening.server());
         return new Reach(ips, controller, there, ofMachine, started, astray, instance, standstill, automatic, ignored, passwords,
-                restartsWithData, container.with(configured.files()), placement);
+                restartsWithData, container.with(configured.files()), placement, immutable);
     }
 
     Reach astray(String name) {
