@@ -41,13 +41,14 @@ class ArchitectureTest {
 
     /** The packages that each package may use. A name that ends in ".." includes the packages below it. */
     private static final Map<String, List<String>> MAY_USE = Map.ofEntries(
-            entry("api"), entry("cluster"), entry("threads"), entry("log"), entry("metrics", "api"), entry("snapshot", "cluster.."),
+            entry("api"), entry("cluster"), entry("threads"), entry("log"), entry("metrics", "api"), entry("untrusted"),
+            entry("snapshot", "cluster..", "untrusted"),
             entry("https"), entry("cluster.text"), entry("cluster.slots", "cluster"), entry("cluster.client"),
             entry("cluster.node", "cluster", "cluster.slots", "cluster.client"),
             entry("cluster.pod", "cluster.text"), entry("cluster.view", "cluster", "cluster.slots", "cluster.node", "cluster.pod"),
             entry("kubernetes", "api", "cluster..", "snapshot"),
             entry("kubernetes.node", "cluster..", "kubernetes"),
-            entry("kubernetes.pod", "cluster..", "kubernetes", "kubernetes.node"),
+            entry("kubernetes.pod", "cluster..", "kubernetes", "kubernetes.node", "untrusted"),
             entry("kubernetes.scheduling", "cluster..", "kubernetes", "kubernetes.node", "kubernetes.pod"),
             entry("kubernetes.watch", "api", "cluster..", "snapshot", "threads", "kubernetes", "kubernetes.node", "kubernetes.pod",
                     "kubernetes.scheduling"),
@@ -71,7 +72,7 @@ class ArchitectureTest {
             entry("server.keybykey", "cluster..", "server", "server.reply", "server.wire", "server.slots"),
             entry("server.client", "cluster..", "server", "server.reply", "server.wire", "server.slots", "server.atomic",
                     "server.keybykey"),
-            entry("operator.resource", "api", "cluster..", "gate", "plan", "plan.client"),
+            entry("operator.resource", "api", "cluster..", "gate", "plan", "plan.client", "untrusted"),
             entry("operator.connect", "api", "cluster..", "kubernetes", "kubernetes.pod", "plan", "server"),
             entry("operator.underway", "cluster..", "gate", "kubernetes", "plan", "server"),
             entry("operator.memory", "api", "cluster..", "kubernetes", "plan", "plan.client", "server", "operator.resource",

@@ -35,16 +35,16 @@ public final class SlotRanges {
 
     /** Reads what {@link #toString()} writes: ranges and single slots with white space or commas between. */
     public static SlotRanges parse(String text) {
-        SlotRanges all = NONE;
+        BitSet bits = new BitSet();
         for (String part : text.trim().split("[\\s,]+")) {
             if (!part.isEmpty()) {
                 int dash = part.indexOf('-');
                 int first = Integer.parseInt(dash < 0 ? part : part.substring(0, dash));
                 int last = dash < 0 ? first : Integer.parseInt(part.substring(dash + 1));
-                all = all.plus(of(first, last));
+                set(bits, first, last);
             }
         }
-        return all;
+        return new SlotRanges(bits);
     }
 
     public SlotRanges plus(SlotRanges other) {

@@ -1,6 +1,7 @@
 package dev.redismaintenance.kubernetes.pod;
 
 import dev.redismaintenance.cluster.pod.Mark;
+import dev.redismaintenance.untrusted.UntrustedText;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -35,7 +36,7 @@ public final class MarkText {
         fields.put("reason", mark.reason());
         fields.put("since", mark.since());
         fields.put("snapshot", mark.snapshot());
-        return Serialization.asJson(fields).replaceAll("\\s*\\R\\s*", " ");
+        return Serialization.asJson(fields).replaceAll("\\R", " ");
     }
 
     /**
@@ -57,11 +58,11 @@ public final class MarkText {
                 field(fields, "snapshot"), open, "true".equals(labels.get(DRAINABLE))));
     }
 
-    /** Nothing where it is no mapping. What the parser throws at a person's text is in no common class of exceptions. */
+    /** Nothing where it is no JSON object, which every version has written. */
     private static Map<?, ?> fields(String text) {
         try {
-            return Serialization.unmarshal(text, Object.class) instanceof Map<?, ?> fields ? fields : Map.of();
-        } catch (RuntimeException garbled) {
+            return UntrustedText.json(text, Object.class) instanceof Map<?, ?> fields ? fields : Map.of();
+        } catch (IllegalArgumentException garbled) {
             return Map.of();
         }
     }

@@ -3,6 +3,7 @@ package dev.redismaintenance.operator.resource;
 import dev.redismaintenance.api.Condition;
 import dev.redismaintenance.api.ConditionType;
 import dev.redismaintenance.api.NodeMaintenance;
+import dev.redismaintenance.untrusted.UntrustedText;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -52,11 +53,10 @@ public final class PodFindingsAnnotation {
     public static List<Entry> stored(NodeMaintenance resource) {
         try {
             return MaintenanceIntent.annotation(resource, ANNOTATION).stream()
-                    .flatMap(text -> Stream.of(Serialization.unmarshal(text, Entry[].class)))
+                    .flatMap(text -> Stream.of(UntrustedText.json(text, Entry[].class)))
                     .filter(e -> e != null && e.pod() != null && e.reason() != null && e.text() != null)
                     .toList();
-        } catch (RuntimeException e) {
-            // Catch every RuntimeException, because the JSON parser's exceptions have no narrower common class.
+        } catch (IllegalArgumentException e) {
             LOG.debug(
                     "the annotation {} was changed by hand, so the conditions stand in for it: {}",
                     ANNOTATION,

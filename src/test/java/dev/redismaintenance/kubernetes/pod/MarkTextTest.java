@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Is a mark that people have written in read for what it is? */
@@ -47,6 +48,13 @@ class MarkTextTest {
     void a_persons_note_on_a_pod_without_the_label_is_no_mark(String annotation) {
         assertEquals(Optional.empty(), MarkText.read(Map.of(), Map.of(MarkText.ANNOTATION, annotation)));
         assertFalse(read(annotation).open());
+    }
+
+    @ParameterizedTest
+    @MethodSource("dev.redismaintenance.untrusted.UntrustedTextTest#excessiveTexts")
+    void an_excessive_text_is_garbled_like_any_other(String annotation) {
+        assertEquals(Optional.empty(), MarkText.read(Map.of(), Map.of(MarkText.ANNOTATION, annotation)));
+        assertFalse(read(annotation).whole());
     }
 
     @Test
