@@ -107,6 +107,29 @@ public final class Setting {
         return CHANGED.contains(name) ? value.equals(given(name)) : GIVEN_BEFORE.getOrDefault(name, Set.of()).contains(value);
     }
 
+    /**
+     * Returns whether some version would have changed the setting from this value. Only such a value is restored, because anybody who may
+     * write ConfigMaps can put another one into a snapshot.
+     */
+    public static boolean canBeOriginal(String name, String value) {
+        return switch (name) {
+            case ALLOW_REPLICA_MIGRATION, RDB_COMPRESSION -> value.equals("yes");
+            case REPLICA_NO_FAILOVER -> value.equals("no");
+            case LOG_LEVEL -> value.equals("notice");
+            case DISKLESS_LOAD -> value.equals("disabled");
+            case HANDOVER_BYTES -> isBetween(value, 0, Long.parseLong(given(name)) - 1);
+            case PAST_MIGRATIONS -> isBetween(value, Long.parseLong(given(name)) + 1, Long.MAX_VALUE);
+            case REPL_BACKLOG_SIZE -> isBetween(value, 0, (64L << 20) - 1);
+            case HZ -> isBetween(value, 0, 498);
+            case NODE_TIMEOUT -> isBetween(value, 502, Long.MAX_VALUE);
+            default -> false;
+        };
+    }
+
+    private static boolean isBetween(String value, long least, long most) {
+        return value.matches("[0-9]{1,18}") && Long.parseLong(value) >= least && Long.parseLong(value) <= most;
+    }
+
     /** The value that maintenance gives a setting, where it changes it. */
     public static String given(String name) {
         return switch (name) {

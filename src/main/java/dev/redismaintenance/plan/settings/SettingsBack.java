@@ -63,7 +63,11 @@ public final class SettingsBack {
 
     /** A third value is somebody else's and stays. A server that is down forgets its run-time settings anyway. */
     private Optional<Step.SetSetting> back(NodeId id, String name) {
-        return placement.setting(id, name).filter(was -> stillOurs(id, name, was).isPresent() && !refusesNow(id, name)).map(was -> new Step.SetSetting(id, name, was));
+        return original(id, name).filter(was -> stillOurs(id, name, was).isPresent() && !refusesNow(id, name)).map(was -> new Step.SetSetting(id, name, was));
+    }
+
+    private Optional<String> original(NodeId id, String name) {
+        return placement.setting(id, name).filter(was -> Setting.canBeOriginal(name, was));
     }
 
     /** The value that it has of us. */
@@ -77,7 +81,7 @@ public final class SettingsBack {
     /** By pod, as a person reads them. */
     private Stream<Ours> ours() {
         return placement.settings().keySet().stream().sorted(Comparator.comparing(this::name).thenComparing(Comparator.naturalOrder()))
-                .flatMap(id -> Setting.PUT_BACK.stream().filter(name -> placement.setting(id, name).isPresent() && mine(id, name))
+                .flatMap(id -> Setting.PUT_BACK.stream().filter(name -> original(id, name).isPresent() && mine(id, name))
                         .map(name -> new Ours(id, name)));
     }
 
