@@ -1,6 +1,7 @@
 package dev.redismaintenance.server.reply;
 
 import dev.redismaintenance.cluster.node.NodeRow;
+import java.lang.ref.SoftReference;
 import java.util.function.Function;
 
 /**
@@ -24,7 +25,9 @@ final class ParsedLineCache {
 
     private static final int DIGITS = 8;
 
-    private final Entry[] entries = new Entry[BUCKETS * BUCKET_SIZE];
+    /** The references are soft, because a server can answer with long lines that differ each time. */
+    private final SoftReference<?>[] entries = new SoftReference<?>[BUCKETS * BUCKET_SIZE];
+
     private final Function<String, NodeRow> parser;
 
     /**
@@ -54,15 +57,15 @@ final class ParsedLineCache {
         }
         int first = bucket(text, begin) * BUCKET_SIZE;
         for (int index = first; index < first + BUCKET_SIZE; index++) {
-            Entry entry = entries[index];
-            if (entry != null && entry.matches(text, begin, times, rest, end)) {
+            SoftReference<?> cached = entries[index];
+            if (cached != null && cached.get() instanceof Entry entry && entry.matches(text, begin, times, rest, end)) {
                 return entry.row();
             }
         }
         Entry fresh = new Entry(
                 text.substring(begin, times), text.substring(rest, end), parser.apply(text.substring(begin, end)));
         System.arraycopy(entries, first, entries, first + 1, BUCKET_SIZE - 1);
-        entries[first] = fresh;
+        entries[first] = new SoftReference<>(fresh);
         return fresh.row();
     }
 

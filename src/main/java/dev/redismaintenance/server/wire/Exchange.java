@@ -133,7 +133,8 @@ public final class Exchange {
             try {
                 // not closed: it holds nothing but the socket, and its closing may fail after all answers are there
                 IdleConnections.Session session = kept.orElseGet(() -> new IdleConnections.Session(transport,
-                        new Connection(transport::socket, Line.NOTHING_OF_ITS_OWN), System.nanoTime()));
+                        new LimitedConnection(transport, LimitedConnection.Limits.QUESTIONS), System.nanoTime()));
+                session.connection().renewLimit();
                 if (kept.isEmpty()) {
                     logIn(server, session.connection());
                 }
@@ -142,6 +143,8 @@ public final class Exchange {
                 commands.addAll(second);
                 ask(session.connection(), second.stream().map(Command::words).toList(), replies);
                 return new Talk(session, replies);
+            } catch (LimitedConnection.Excess e) {
+                throw e.of(server);
             } catch (JedisConnectionException e) {
                 if (kept.isPresent() && ServerException.causes(e).noneMatch(SocketTimeoutException.class::isInstance)) {
                     throw new ServerException(Kind.Unreachable, server + " has closed a connection that was kept", e);

@@ -8,7 +8,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
-import redis.clients.jedis.Connection;
 
 /**
  * Keeps one idle connection to each Redis server for a short time, so that reads in quick succession can share it. With
@@ -27,7 +26,7 @@ final class IdleConnections {
     private long refusals;
 
     /** @param opened a value of {@link System#nanoTime} */
-    record Session(Transport transport, Connection connection, long opened) {}
+    record Session(Transport transport, LimitedConnection connection, long opened) {}
 
     /**
      * An idle connection that a timer will close.

@@ -13,10 +13,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
-import redis.clients.jedis.ClientSetInfoConfig;
 import redis.clients.jedis.Connection;
-import redis.clients.jedis.DefaultJedisClientConfig;
-import redis.clients.jedis.JedisClientConfig;
 import redis.clients.jedis.exceptions.JedisConnectionException;
 import redis.clients.jedis.exceptions.JedisDataException;
 
@@ -26,16 +23,12 @@ import redis.clients.jedis.exceptions.JedisDataException;
  * Not for several threads.
  */
 public final class Line implements AutoCloseable {
-    // the servers' default is RESP2; naming it would make Jedis send HELLO
-    static final JedisClientConfig NOTHING_OF_ITS_OWN = DefaultJedisClientConfig.builder().serverDefaultProtocol()
-            .clientSetInfoConfig(ClientSetInfoConfig.DISABLED).build();
-
     private final ClusterNodesText nodesParser;
     private final Endpoint server;
     private final Transport transport;
-    private final Pushed connection;
+    private final LimitedConnection connection;
 
-    private Line(ClusterNodesText nodesParser, Endpoint server, Transport transport, Pushed connection) {
+    private Line(ClusterNodesText nodesParser, Endpoint server, Transport transport, LimitedConnection connection) {
         this.nodesParser = nodesParser;
         this.server = server;
         this.transport = transport;
@@ -49,7 +42,7 @@ public final class Line implements AutoCloseable {
 
     static Line open(Transport transport, Login login, ClusterNodesText nodesParser) throws ServerException {
         try {
-            Pushed connection = new Pushed(transport);
+            LimitedConnection connection = new LimitedConnection(transport, LimitedConnection.Limits.WORK);
             return new Line(nodesParser, login.on(connection), transport, connection);
         } catch (JedisConnectionException e) {
             ServerException told = told(transport, e);
@@ -105,6 +98,7 @@ public final class Line implements AutoCloseable {
 
     /** The next answers, in the order of the commands that were sent. */
     public List<Object> receive(int count) throws ServerException {
+        connection.renewLimit();
         try {
             List<Object> answers = new ArrayList<>(count);
             for (int i = 0; i < count; i++) {
@@ -135,22 +129,16 @@ public final class Line implements AutoCloseable {
     }
 
     private static ServerException told(Transport transport, JedisConnectionException e) {
+        if (e instanceof LimitedConnection.Excess excess) {
+            // the rest of the reply must not be read as the answer to a later command
+            transport.abort();
+            return excess.of(transport.server());
+        }
         return transport.ended(e.getCause() instanceof IOException cause ? cause : new IOException(e.getMessage(), e), false);
     }
 
     @Override
     public void close() {
         transport.close();
-    }
-
-    /** Jedis sends what was written when it reads; this one also when it is told to. */
-    private static final class Pushed extends Connection {
-        Pushed(Transport transport) {
-            super(transport::socket, NOTHING_OF_ITS_OWN);
-        }
-
-        void push() {
-            flush();
-        }
     }
 }

@@ -63,6 +63,10 @@ final class Transport implements AutoCloseable {
         }
     }
 
+    Endpoint server() {
+        return server;
+    }
+
     Socket socket() {
         return socket;
     }
