@@ -62,7 +62,10 @@ final class Migrate {
         // a password that was found in a pod goes only to that pod, and anything may listen at an announced address
         String host = found ? target.server().host() : announcedHost;
         String announced = ports.getOrDefault("cluster-announce-" + kind, "0");
-        String port = found || announced.equals("0") ? ports.getOrDefault(kind, "0") : announced;
+        String named = found || announced.equals("0") ? ports.getOrDefault(kind, "0") : announced;
+        // with hostNetwork, another port of the pod's IP may be any program's; only the target knows its port of the other protocol
+        boolean checked = found && tls == target.server().settings().tls().isPresent();
+        String port = checked ? String.valueOf(target.server().port()) : named;
         if (port.equals("0")) {
             throw new ServerException(Kind.TlsMismatch, source.server() + " would connect to " + target.server()
                     + (tls ? " with TLS" : " in plain text (tls-cluster no)")
