@@ -15,6 +15,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -73,6 +74,8 @@ record LeaseGuard(Kubernetes kubernetes, ReconciliationListener listener, Pace p
      */
     Optional<Duration> standBy(PassContext pass, Collection<MaintenanceInPass> resources) throws KubernetesException {
         NamespaceMemory namespace = pass.namespace();
+        namespace.lease().noteMaintenances(pass.all().stream()
+                .map(m -> m.getMetadata().getUid() + "/" + m.getMetadata().getResourceVersion()).collect(Collectors.toSet()));
         Optional<NamespaceLease.Holder> other = namespace.lease().recentOtherOperator();
         if (other.isEmpty()) {
             resources.forEach(r -> r.memory().standingBy().set(Optional.empty()));

@@ -4,6 +4,8 @@ import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.LeaseState;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -36,6 +38,10 @@ public final class NamespaceLease {
     public static final String DRAINS = "automatic drains";
     private static final Duration RECENT = Duration.ofMillis(500);
     private static final String OURS = "redis-maintenance-operator_";
+    /** Another operator's Lease lasts at most this long without a renewal, or as long as that of this process. */
+    private static final Duration LONGEST_OF_OPERATOR = Duration.ofMinutes(10);
+    /** An operator gives the Lease up when its maintenances have stood still for half of this. */
+    private static final Duration LONGEST_SILENCE = Duration.ofMinutes(2);
 
     private final Kubernetes kubernetes;
     private final String namespace;
@@ -43,6 +49,8 @@ public final class NamespaceLease {
     private final Set<String> users = ConcurrentHashMap.newKeySet();
     private volatile Optional<Long> renewed = Optional.empty();
     private Optional<Sighting> sighting = Optional.empty();
+    private Optional<Silence> silence = Optional.empty();
+    private Set<String> maintenanceVersions = Set.of();
     private Optional<Holder> recentOther = Optional.empty();
     private long recentOtherAt;
     private volatile boolean ended;
@@ -67,10 +75,23 @@ public final class NamespaceLease {
     private record Sighting(String version, long since) {
     }
 
+    /** A time in which others have held the Lease, under whatever names, and no maintenance has changed. */
+    private record Silence(long since, long until) {
+        /** After a long gap between two looks, nobody knows whether the Lease was free in between. */
+        Silence extendedTo(long now) {
+            return new Silence(now - until < LONGEST_SILENCE.toNanos() ? since : now, now);
+        }
+
+        boolean isTooLong() {
+            return until - since >= LONGEST_SILENCE.toNanos();
+        }
+    }
+
     /**
      * Who holds it instead.
      *
-     * @param operator whether it is a process of this operator, which acts and reports in our place
+     * @param operator whether it acts and reports in our place, as a process of this operator does. Its name alone does not show
+     *                 that, because any writer of the Lease can choose it
      * @param left     after which it is free, unless it is renewed
      */
     public record Holder(String name, boolean operator, String since, Duration duration, Duration left) {
@@ -158,6 +179,14 @@ public final class NamespaceLease {
         return recentOther;
     }
 
+    /** Notes the resource versions of the namespace's maintenances. A holder that is at work changes them. */
+    public synchronized void noteMaintenances(Set<String> versions) {
+        if (!versions.equals(maintenanceVersions)) {
+            maintenanceVersions = Set.copyOf(versions);
+            silence = Optional.empty();
+        }
+    }
+
     /** Takes none any more. */
     public void end() {
         ended = true;
@@ -186,6 +215,8 @@ public final class NamespaceLease {
         Optional<Holder> other = seen.flatMap(l -> other(l, now));
         if (other.isPresent()) {
             forget();
+        } else {
+            silence = Optional.empty();
         }
         if (other.isPresent() || !take) {
             return other;
@@ -217,9 +248,14 @@ public final class NamespaceLease {
             return Optional.empty();
         }
         sighting = sighting.filter(s -> s.version().equals(lease.version())).or(() -> Optional.of(new Sighting(lease.version(), now)));
-        Duration left = lease.duration().minusNanos(now - sighting.get().since());
-        return left.isNegative() || left.isZero() ? Optional.empty()
-                : Optional.of(new Holder(lease.holder(), lease.holder().startsWith(OURS), lease.since(), lease.duration(), left));
+        silence = Optional.of(silence.map(s -> s.extendedTo(now)).orElse(new Silence(now, now)));
+        boolean named = lease.holder().startsWith(OURS);
+        Duration longest = Collections.max(List.of(LONGEST_OF_OPERATOR, self.duration()));
+        boolean overlong = named && lease.duration().compareTo(longest) > 0;
+        Duration duration = overlong ? longest : lease.duration();
+        Duration left = duration.minusNanos(now - sighting.get().since());
+        boolean operator = named && !overlong && !silence.get().isTooLong();
+        return left.isPositive() ? Optional.of(new Holder(lease.holder(), operator, lease.since(), duration, left)) : Optional.empty();
     }
 
     private boolean fresh() {
