@@ -40,6 +40,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -56,6 +57,7 @@ import java.util.stream.Stream;
  * <li>A pod with its worker's address (hostNetwork) comes last, unless its port or controller matches. The address may also be a NodePort
  *     of another pod's server.</li>
  * <li>A pod that answers with the node ID of another pod is no cluster node ({@link SharedNodeIds}).</li>
+ * <li>The answer of a pod that the cluster does not accept is left out ({@link UnlistedPods}). So no decision rests on it.</li>
  * </ol>
  */
 final class MemberSearch {
@@ -79,6 +81,8 @@ final class MemberSearch {
 
     /** The pods that have answered with the node ID of another pod. */
     private final Map<String, Asked> borrowed = new HashMap<>();
+    /** The pods that the cluster does not accept. A server that is asked later may list them. */
+    private final Map<String, Unlisted> unlisted = new LinkedHashMap<>();
     /** The controller of the silent pod whose cluster was looked for. */
     private Optional<Reach.Controller> around = Optional.empty();
 
@@ -89,6 +93,9 @@ final class MemberSearch {
         Optional<NodeReport> report() {
             return probe.report();
         }
+    }
+
+    private record Unlisted(Asked answer, ServerException why) {
     }
 
     /**
@@ -124,7 +131,9 @@ final class MemberSearch {
         wider.asked.putAll(asked);
         wider.strangers.putAll(strangers);
         wider.borrowed.putAll(borrowed);
+        wider.unlisted.putAll(unlisted);
         wider.asked.put(pod, wider.strangers.remove(pod));
+        wider.setAsideUnlisted();
         return wider;
     }
 
@@ -174,6 +183,7 @@ final class MemberSearch {
                 if (questions.isEmpty()) {
                     askForOriginals();
                     dropBorrowedAnswers();
+                    setAsideUnlisted();
                     return;
                 }
             }
@@ -193,7 +203,7 @@ final class MemberSearch {
 
     /** A node that has answered is not looked for. So its own pod is still unknown if no address has led there. */
     private void askForOriginals() {
-        List<NodeRow> doubtful = asked.values().stream().filter(one -> mayForward(one) && !isConfirmed(one))
+        List<NodeRow> doubtful = asked.values().stream().filter(one -> mayForward(one) && !isConfirmed(one) || mayImpersonate(one))
                 .map(one -> one.report().orElseThrow().own()).toList();
         if (doubtful.isEmpty()) {
             return;
@@ -206,6 +216,25 @@ final class MemberSearch {
         likely.stream().map(PodFacts::name)
                 .filter(name -> report(name).filter(r -> doubtful.stream().anyMatch(row -> row.id().equals(r.id()))).isEmpty())
                 .forEach(asked::remove);
+        told = Optional.empty();
+    }
+
+    /** Returns whether others know the node, and nothing but the pod's own word places it in this pod. */
+    private boolean mayImpersonate(Asked one) {
+        PodFacts pod = one.probe().pod();
+        return one.report().map(NodeReport::id).filter(id -> {
+            Supplier<Stream<Asked>> witnesses = () -> asked.values().stream()
+                    .filter(other -> other.report().filter(r -> !r.id().equals(id) && r.row(id).isPresent()).isPresent());
+            return witnesses.get().findAny().isPresent() && witnesses.get().noneMatch(other -> UnlistedPods.areSiblings(pod,
+                    other.probe().pod()) || SharedNodeIds.names(other.report().orElseThrow().row(id).orElseThrow(), pod));
+        }).isPresent();
+    }
+
+    private void setAsideUnlisted() {
+        unlisted.forEach((pod, one) -> asked.put(pod, one.answer()));
+        unlisted.clear();
+        UnlistedPods.among(probes()).forEach((pod, why) -> unlisted.put(pod,
+                new Unlisted(asked.remove(pod), new ServerException(ServerException.Kind.Refused, why))));
         told = Optional.empty();
     }
 
@@ -380,7 +409,8 @@ final class MemberSearch {
 
     /** Returns whether the pod has not been asked yet. */
     boolean isNew(PodFacts pod) {
-        return !asked.containsKey(pod.name()) && !strangers.containsKey(pod.name()) && !borrowed.containsKey(pod.name());
+        return !asked.containsKey(pod.name()) && !strangers.containsKey(pod.name()) && !borrowed.containsKey(pod.name())
+                && !unlisted.containsKey(pod.name());
     }
 
     /** Several pods have one IP where they share their worker's, or one of them has ended. */
@@ -523,7 +553,9 @@ final class MemberSearch {
         List<String> addresses = absent.stream().filter(r -> !r.addressUnknown() && !recorded.contains(r.id()))
                 .filter(r -> at(r.address().host(), r.address().port()).filter(PodFacts::running).isEmpty())
                 .map(r -> r.address().host()).toList();
-        return PodQuery.named(asked.keySet()).and(PodQuery.named(borrowed.keySet()))
+        return PodQuery.named(asked.keySet()).and(PodQuery.named(borrowed.keySet())).and(PodQuery.named(unlisted.keySet()))
+                .and(PodQuery.ownedBy(unlisted.values().stream()
+                        .flatMap(u -> u.answer().probe().pod().reach().controller().stream()).toList()))
                 .and(PodQuery.ownedBy(controllers())).and(PodQuery.at(addresses))
                 .and(PodQuery.ownedBy(around.stream().toList()))
                 .and(PodQuery.named(absent.stream().flatMap(r -> r.podByHostname().stream()).toList()));
@@ -534,7 +566,8 @@ final class MemberSearch {
     }
 
     Optional<ServerException> error(String pod) {
-        return Optional.ofNullable(asked.getOrDefault(pod, borrowed.get(pod))).flatMap(Asked::error);
+        return Optional.ofNullable(asked.getOrDefault(pod, borrowed.get(pod))).flatMap(Asked::error)
+                .or(() -> Optional.ofNullable(unlisted.get(pod)).map(Unlisted::why));
     }
 
     /** Returns the settings with which the pod was asked. */

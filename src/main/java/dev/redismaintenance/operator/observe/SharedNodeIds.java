@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
  *     address the other nodes list.</li>
  * </ul>
  *
- * <p>If nothing shows which pod is the real node, the answers of both pods are kept.
+ * <p>If nothing shows which pod is the real node, the answers of both pods are left to {@link UnlistedPods}.
  */
 final class SharedNodeIds {
     private final List<Probe> answered;
@@ -86,9 +86,11 @@ final class SharedNodeIds {
 
     private boolean isListed(Probe probe) {
         NodeId id = report(probe).id();
+        // A pod could list itself in a second line.
         return answered.stream()
+                .filter(other -> !report(other).id().equals(id))
                 .flatMap(other -> report(other).row(id).stream())
-                .anyMatch(row -> !row.myself() && names(row, probe.pod()));
+                .anyMatch(row -> names(row, probe.pod()));
     }
 
     private boolean hasMemberAsSibling(Probe probe) {

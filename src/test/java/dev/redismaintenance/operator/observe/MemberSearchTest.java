@@ -165,6 +165,16 @@ class MemberSearchTest {
         assertEquals(Set.of("10.0.0.1:6379", "10.0.0.2:6379"), dialled);
     }
 
+    @Test
+    void a_pod_that_answers_with_the_id_of_a_node_at_an_announced_address_does_not_hide_the_real_pod() {
+        Listening server = new Listening(Optional.of(6379), false, "--port 6379", true);
+        pods.addAll(List.of(pod("web-0", "10.0.0.9", List.of(), server), pod("cache-0", "10.0.0.1", "cache"),
+                pod("cache-1", "10.0.0.2", "cache")));
+        twoAtAddressesThatNoPodHas();
+        listen("10.0.0.9:6379", 1, row(1, "10.0.0.9", 6379, ""), row(2, "10.0.0.2", 6379, ""));
+        assertEquals(Map.of(1, "cache-0 10.0.0.1:6379", 2, "cache-1 10.0.0.2:6379"), found("web-0"));
+    }
+
     private void twoAtAddressesThatNoPodHas() {
         NodeRow[] rows = {row(1, "192.0.2.1", 6379, ""), row(2, "192.0.2.2", 6379, "")};
         listen("10.0.0.1:6379", 1, rows);
