@@ -14,13 +14,20 @@ import java.io.IOException;
  * depth, so that 400 bytes use up the heap. The API server limits the length of these texts.
  */
 public final class UntrustedText {
-    private static final StreamReadConstraints LIMITS = StreamReadConstraints.builder().maxNestingDepth(16).maxTokenCount(200_000).build();
+    private static final StreamReadConstraints LIMITS = StreamReadConstraints.builder()
+            .maxNestingDepth(16)
+            .maxTokenCount(200_000)
+            .build();
     // A later version may add fields.
-    private static final ObjectMapper JSON = new ObjectMapper(JsonFactory.builder().streamReadConstraints(LIMITS).build())
+    private static final ObjectMapper JSON = new ObjectMapper(
+                    JsonFactory.builder().streamReadConstraints(LIMITS).build())
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
     // The servers' settings have the values yes and no.
-    private static final YAMLFactory YAML_PARSERS = YAMLFactory.builder().streamReadConstraints(LIMITS)
-            .enable(YAMLParser.Feature.PARSE_BOOLEAN_LIKE_WORDS_AS_STRINGS).enable(YAMLParser.Feature.EMPTY_STRING_AS_NULL).build();
+    private static final YAMLFactory YAML_PARSERS = YAMLFactory.builder()
+            .streamReadConstraints(LIMITS)
+            .enable(YAMLParser.Feature.PARSE_BOOLEAN_LIKE_WORDS_AS_STRINGS)
+            .enable(YAMLParser.Feature.EMPTY_STRING_AS_NULL)
+            .build();
     private static final ObjectMapper YAML = new ObjectMapper(YAML_PARSERS);
 
     private UntrustedText() {}
@@ -57,8 +64,8 @@ public final class UntrustedText {
         try (YAMLParser parser = YAML_PARSERS.createParser(text)) {
             for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
                 if (parser.isCurrentAlias()) {
-                    throw new IllegalArgumentException("line " + parser.currentTokenLocation().getLineNr()
-                            + " has an alias. Write its value instead");
+                    throw new IllegalArgumentException("line "
+                            + parser.currentTokenLocation().getLineNr() + " has an alias. Write its value instead");
                 }
                 LIMITS.validateTokenCount(++count);
             }

@@ -57,7 +57,8 @@ public class UntrustedTextTest {
 
     @Test
     void an_alias_is_named_with_its_line() {
-        IllegalArgumentException e = assertThrows(IllegalArgumentException.class, () -> UntrustedText.yaml("a: &x 1\nb: *x"));
+        IllegalArgumentException e =
+                assertThrows(IllegalArgumentException.class, () -> UntrustedText.yaml("a: &x 1\nb: *x"));
         assertTrue(e.getMessage().startsWith("line 2 has an alias"), e.getMessage());
     }
 
@@ -76,13 +77,15 @@ public class UntrustedTextTest {
     void the_snapshots_of_released_versions_are_read_as_the_kubernetes_client_reads_them() throws IOException {
         List<JsonNode> snapshots = new ArrayList<>();
         try (Stream<Path> files = Files.list(Path.of("src/test/resources/released"))) {
-            for (Path file : files.filter(path -> path.getFileName().toString().contains("snapshot")).toList()) {
+            for (Path file : files.filter(path -> path.getFileName().toString().contains("snapshot"))
+                    .toList()) {
                 snapshots.addAll(new YAMLMapper().readTree(file.toFile()).findValues("snapshot.yaml"));
             }
         }
         assertFalse(snapshots.isEmpty());
         for (JsonNode snapshot : snapshots) {
-            assertEquals(Serialization.unmarshal(snapshot.asText(), Object.class), UntrustedText.yaml(snapshot.asText()));
+            assertEquals(
+                    Serialization.unmarshal(snapshot.asText(), Object.class), UntrustedText.yaml(snapshot.asText()));
         }
     }
 }

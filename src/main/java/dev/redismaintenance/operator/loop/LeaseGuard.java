@@ -74,8 +74,12 @@ record LeaseGuard(Kubernetes kubernetes, ReconciliationListener listener, Pace p
      */
     Optional<Duration> standBy(PassContext pass, Collection<MaintenanceInPass> resources) throws KubernetesException {
         NamespaceMemory namespace = pass.namespace();
-        namespace.lease().noteMaintenances(pass.all().stream()
-                .map(m -> m.getMetadata().getUid() + "/" + m.getMetadata().getResourceVersion()).collect(Collectors.toSet()));
+        namespace
+                .lease()
+                .noteMaintenances(pass.all().stream()
+                        .map(m ->
+                                m.getMetadata().getUid() + "/" + m.getMetadata().getResourceVersion())
+                        .collect(Collectors.toSet()));
         Optional<NamespaceLease.Holder> other = namespace.lease().recentOtherOperator();
         if (other.isEmpty()) {
             resources.forEach(r -> r.memory().standingBy().set(Optional.empty()));

@@ -38,30 +38,39 @@ final class UnlistedPods {
 
     private UnlistedPods(List<Probe> answered) {
         this.answered = answered;
-        this.byId = answered.stream().collect(Collectors.groupingBy(probe -> report(probe).id()));
+        this.byId = answered.stream()
+                .collect(Collectors.groupingBy(probe -> report(probe).id()));
     }
 
     /** Returns the pods whose answers must not count, each with the reason and the way out. */
     static Map<String, String> among(List<Probe> probes) {
-        List<Probe> answered = probes.stream().filter(probe -> probe.report().isPresent()).toList();
-        if (answered.stream().allMatch(probe -> areSiblings(probe.pod(), answered.getFirst().pod()))) {
+        List<Probe> answered =
+                probes.stream().filter(probe -> probe.report().isPresent()).toList();
+        if (answered.stream()
+                .allMatch(probe -> areSiblings(probe.pod(), answered.getFirst().pod()))) {
             return Map.of();
         }
         return new UnlistedPods(answered).find();
     }
 
     static boolean areSiblings(PodFacts one, PodFacts other) {
-        return one.reach().statefulSet().equals(other.reach().statefulSet()) && one.ownStatefulSet().isPresent()
+        return one.reach().statefulSet().equals(other.reach().statefulSet())
+                && one.ownStatefulSet().isPresent()
                 && other.ownStatefulSet().isPresent();
     }
 
     private Map<String, String> find() {
-        List<Probe> witnesses = answered.stream().filter(probe -> !report(probe).alone()).toList();
+        List<Probe> witnesses =
+                answered.stream().filter(probe -> !report(probe).alone()).toList();
         witnesses.forEach(witness -> clusters.put(name(witness), clusterOf(witness)));
-        List<Probe> doubters = witnesses.stream().filter(witness -> clusters.get(name(witness)).size() < answered.size()).toList();
+        List<Probe> doubters = witnesses.stream()
+                .filter(witness -> clusters.get(name(witness)).size() < answered.size())
+                .toList();
         Map<String, String> causes = new TreeMap<>();
         for (Probe probe : answered) {
-            doubters.stream().filter(witness -> rejects(witness, probe)).findFirst()
+            doubters.stream()
+                    .filter(witness -> rejects(witness, probe))
+                    .findFirst()
                     .ifPresent(witness -> causes.put(name(probe), message(witness, probe)));
         }
         return causes;
@@ -74,12 +83,16 @@ final class UnlistedPods {
             return false;
         }
         return cluster.size() > 1
-                || clusters.entrySet().stream().noneMatch(e -> !e.getKey().equals(name(probe)) && e.getValue().contains(name(probe)));
+                || clusters.entrySet().stream()
+                        .noneMatch(e ->
+                                !e.getKey().equals(name(probe)) && e.getValue().contains(name(probe)));
     }
 
     private static boolean refersTo(Probe probe, Probe other) {
         return report(probe).row(report(other).id()).isPresent()
-                || report(probe).rows().stream().anyMatch(row -> row.handshake() && other.pod().at(row.address().host()));
+                || report(probe).rows().stream()
+                        .anyMatch(row ->
+                                row.handshake() && other.pod().at(row.address().host()));
     }
 
     private Set<String> clusterOf(Probe start) {
@@ -114,8 +127,10 @@ final class UnlistedPods {
         NodeId id = report(probe).id();
         PodFacts pod = probe.pod();
         Optional<NodeRow> row = report(witness).row(id).filter(found -> !found.myself());
-        if (areSiblings(witness.pod(), pod) || row.filter(found -> SharedNodeIds.names(found, pod)).isPresent()
-                || report(witness).rows().stream().anyMatch(found -> found.handshake() && SharedNodeIds.names(found, pod))) {
+        if (areSiblings(witness.pod(), pod)
+                || row.filter(found -> SharedNodeIds.names(found, pod)).isPresent()
+                || report(witness).rows().stream()
+                        .anyMatch(found -> found.handshake() && SharedNodeIds.names(found, pod))) {
             return true;
         }
         List<PodFacts> members = membersBeside(witness, id);
@@ -125,23 +140,34 @@ final class UnlistedPods {
         if (byId.get(id).size() > 1) {
             return false;
         }
-        boolean inContact = row.filter(found -> found.linkUp() && !found.failing() && !found.addressUnknown()).isPresent();
-        return isNamedLike(members, pod, row.isPresent()) || (inContact && !SharedNodeIds.names(report(witness).own(), witness.pod()));
+        boolean inContact = row.filter(found -> found.linkUp() && !found.failing() && !found.addressUnknown())
+                .isPresent();
+        return isNamedLike(members, pod, row.isPresent())
+                || (inContact && !SharedNodeIds.names(report(witness).own(), witness.pod()));
     }
 
     /** Returns the pods of the witness and of the nodes that it lists, without those that answer with this ID. */
     private List<PodFacts> membersBeside(Probe witness, NodeId id) {
-        return answered.stream().filter(probe -> !report(probe).id().equals(id) && report(witness).row(report(probe).id()).isPresent())
-                .map(Probe::pod).toList();
+        return answered.stream()
+                .filter(probe -> !report(probe).id().equals(id)
+                        && report(witness).row(report(probe).id()).isPresent())
+                .map(Probe::pod)
+                .toList();
     }
 
     /** @param known whether the cluster knows the pod's node ID. It then suffices that the names do not set the pod apart */
     private static boolean isNamedLike(List<PodFacts> members, PodFacts pod, boolean known) {
-        boolean ofStatefulSets = members.stream().allMatch(member -> member.ownStatefulSet().isPresent());
-        if (ofStatefulSets && (pod.ownStatefulSet().isEmpty() || members.stream().allMatch(m -> areSiblings(m, members.getFirst())))) {
+        boolean ofStatefulSets =
+                members.stream().allMatch(member -> member.ownStatefulSet().isPresent());
+        if (ofStatefulSets
+                && (pod.ownStatefulSet().isEmpty()
+                        || members.stream().allMatch(m -> areSiblings(m, members.getFirst())))) {
             return false;
         }
-        String common = members.stream().map(PodFacts::name).reduce(UnlistedPods::commonStart).orElse("");
+        String common = members.stream()
+                .map(PodFacts::name)
+                .reduce(UnlistedPods::commonStart)
+                .orElse("");
         String words = common.substring(0, common.lastIndexOf('-') + 1);
         return words.isEmpty() ? known : pod.name().startsWith(words);
     }

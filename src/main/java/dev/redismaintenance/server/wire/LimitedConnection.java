@@ -22,8 +22,10 @@ import redis.clients.jedis.util.RedisInputStream;
  */
 final class LimitedConnection extends Connection {
     // the servers' default is RESP2; naming it would make Jedis send HELLO
-    private static final JedisClientConfig NOTHING_OF_ITS_OWN = DefaultJedisClientConfig.builder().serverDefaultProtocol()
-            .clientSetInfoConfig(ClientSetInfoConfig.DISABLED).build();
+    private static final JedisClientConfig NOTHING_OF_ITS_OWN = DefaultJedisClientConfig.builder()
+            .serverDefaultProtocol()
+            .clientSetInfoConfig(ClientSetInfoConfig.DISABLED)
+            .build();
 
     private static final int DEEPEST = 16;
     private static final int LONGEST_LINE = 64 << 10;
@@ -62,8 +64,10 @@ final class LimitedConnection extends Connection {
         }
 
         ServerException of(Endpoint server) {
-            return new ServerException(ServerException.Kind.Refused,
-                    server + " sent too large a reply: the operator reads at most " + getMessage(), this);
+            return new ServerException(
+                    ServerException.Kind.Refused,
+                    server + " sent too large a reply: the operator reads at most " + getMessage(),
+                    this);
         }
     }
 
@@ -171,7 +175,8 @@ final class LimitedConnection extends Connection {
 
     private void spend(long bytes) {
         if (bytes > left) {
-            throw new Excess(Bytes.text(limits.total()) + " at a time. If the reply is genuine, raise the operator's memory limit");
+            throw new Excess(Bytes.text(limits.total())
+                    + " at a time. If the reply is genuine, raise the operator's memory limit");
         }
         left -= bytes;
     }

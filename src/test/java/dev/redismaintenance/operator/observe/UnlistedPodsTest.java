@@ -108,26 +108,70 @@ class UnlistedPodsTest {
     }
 
     private static List<NodeRow> rows(int count, String network) {
-        return IntStream.rangeClosed(1, count).mapToObj(n -> row(n, network + n, "master")).toList();
+        return IntStream.rangeClosed(1, count)
+                .mapToObj(n -> row(n, network + n, "master"))
+                .toList();
     }
 
     private void answer(String pod, int number, int node, String network, List<NodeRow> listed) {
         NodeRow own = row(node, network + number, "myself");
-        probes.add(probe(pod, number, Stream.concat(Stream.of(own), listed.stream().filter(row -> !row.id().equals(own.id()))).toList()));
+        probes.add(probe(
+                pod,
+                number,
+                Stream.concat(
+                                Stream.of(own),
+                                listed.stream().filter(row -> !row.id().equals(own.id())))
+                        .toList()));
     }
 
     private static NodeRow row(int node, String host, String flag) {
-        return new NodeRow(new NodeId("%040d".formatted(node)), new Address(host, 6379), Set.of(flag), Optional.empty(), node, true,
-                SlotRanges.NONE, Set.of(), 16379, "");
+        return new NodeRow(
+                new NodeId("%040d".formatted(node)),
+                new Address(host, 6379),
+                Set.of(flag),
+                Optional.empty(),
+                node,
+                true,
+                SlotRanges.NONE,
+                Set.of(),
+                16379,
+                "");
     }
 
     private static Probe probe(String pod, int number, List<NodeRow> rows) {
         String[] names = pod.split("/");
-        Optional<Reach.Controller> owner = Stream.of(names).skip(1).findFirst().map(set -> new Reach.Controller("StatefulSet", set, true));
-        PodFacts facts = new PodFacts(names[0], "uid", Optional.of(PODS + number), Optional.empty(), Optional.empty(), false, true, true,
-                false, List.of(), Optional.empty(), 0, Optional.empty(), InServiceGate.NOT_DECLARED,
-                new Reach(List.of(), owner, Listening.UNSAID), Optional.empty());
-        return Probe.answered(facts, Values.nodeReport("valkey", "9.1.2", "run" + number, true, 1, 0, false,
-                new Replication(Role.PRIMARY, true, false, 0, 0, 0, 0, List.of()), Values.memory(0, 0, 0), Map.of(), rows));
+        Optional<Reach.Controller> owner =
+                Stream.of(names).skip(1).findFirst().map(set -> new Reach.Controller("StatefulSet", set, true));
+        PodFacts facts = new PodFacts(
+                names[0],
+                "uid",
+                Optional.of(PODS + number),
+                Optional.empty(),
+                Optional.empty(),
+                false,
+                true,
+                true,
+                false,
+                List.of(),
+                Optional.empty(),
+                0,
+                Optional.empty(),
+                InServiceGate.NOT_DECLARED,
+                new Reach(List.of(), owner, Listening.UNSAID),
+                Optional.empty());
+        return Probe.answered(
+                facts,
+                Values.nodeReport(
+                        "valkey",
+                        "9.1.2",
+                        "run" + number,
+                        true,
+                        1,
+                        0,
+                        false,
+                        new Replication(Role.PRIMARY, true, false, 0, 0, 0, 0, List.of()),
+                        Values.memory(0, 0, 0),
+                        Map.of(),
+                        rows));
     }
 }

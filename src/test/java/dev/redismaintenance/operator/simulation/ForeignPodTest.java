@@ -54,11 +54,21 @@ class ForeignPodTest {
         world.pods.create("cache", FOREIGN, "worker-of-web");
         world.pods.inStatefulSet(FOREIGN, owner);
         world.pods.lookLikeServers();
-        return new MaintenanceLoop(world.kubernetes, servers(), new MemorySlotWork(world.cluster, new CallCounter(0), () -> {}),
-                Runnable::run, Runnable::run, (resource, decision) -> {}, world.clock(), Pace.DEFAULT,
+        return new MaintenanceLoop(
+                world.kubernetes,
+                servers(),
+                new MemorySlotWork(world.cluster, new CallCounter(0), () -> {}),
+                Runnable::run,
+                Runnable::run,
+                (resource, decision) -> {},
+                world.clock(),
+                Pace.DEFAULT,
                 new OperatorSettings(false, false, 0, EvictionSettings.DEFAULT, Duration.ZERO),
-                NamespaceLease.Candidate.named("process", World.LEASE,
-                        () -> Duration.between(Instant.EPOCH, world.clock().instant()).toNanos()));
+                NamespaceLease.Candidate.named(
+                        "process",
+                        World.LEASE,
+                        () -> Duration.between(Instant.EPOCH, world.clock().instant())
+                                .toNanos()));
     }
 
     @ParameterizedTest
@@ -126,7 +136,10 @@ class ForeignPodTest {
         assertTrue(world.message("patch").contains("CLUSTER MEET"), world.message("patch"));
 
         world.cluster.personMeets("cache-0", world.cluster.ip(FOREIGN));
-        world.until(operator, "ended after the advice", () -> world.kubernetes.names().isEmpty());
+        world.until(
+                operator,
+                "ended after the advice",
+                () -> world.kubernetes.names().isEmpty());
     }
 
     @Test
@@ -151,16 +164,29 @@ class ForeignPodTest {
     }
 
     private List<Call> changesOfCluster() {
-        List<String> members = world.topology.pods().stream().map(world.cluster::ip).toList();
-        return world.cluster.changes().stream().filter(call -> members.contains(call.host())).toList();
+        List<String> members =
+                world.topology.pods().stream().map(world.cluster::ip).toList();
+        return world.cluster.changes().stream()
+                .filter(call -> members.contains(call.host()))
+                .toList();
     }
 
     /** Returns the answer of an empty primary that lists all nodes of the cluster. */
     private NodeReport asMember(NodeId id, Set<String> openSlots) throws ServerException {
-        List<NodeRow> rows = new ArrayList<>(report("cache-0").rows().stream().filter(row -> !row.myself()).toList());
+        List<NodeRow> rows = new ArrayList<>(
+                report("cache-0").rows().stream().filter(row -> !row.myself()).toList());
         rows.add(report("cache-1").row(world.cluster.id("cache-0")).orElseThrow());
-        rows.add(new NodeRow(id, new Address(world.cluster.ip(FOREIGN), PORT), Set.of("myself", "master"), Optional.empty(), 0, true,
-                SlotRanges.NONE, openSlots, PORT + NodeRow.BUS, ""));
+        rows.add(new NodeRow(
+                id,
+                new Address(world.cluster.ip(FOREIGN), PORT),
+                Set.of("myself", "master"),
+                Optional.empty(),
+                0,
+                true,
+                SlotRanges.NONE,
+                openSlots,
+                PORT + NodeRow.BUS,
+                ""));
         NodeReport own = report(FOREIGN);
         return own.with(own.replication(), rows).inOrder();
     }
@@ -170,15 +196,17 @@ class ForeignPodTest {
     }
 
     private Servers servers() {
-        return (Servers) Proxy.newProxyInstance(Servers.class.getClassLoader(), new Class<?>[] {Servers.class}, (proxy, method, args) -> {
-            if (method.getName().equals("report") && ((Endpoint) args[0]).host().equals(world.cluster.ip(FOREIGN))) {
-                return answer.get();
-            }
-            try {
-                return method.invoke(world.cluster, args);
-            } catch (InvocationTargetException e) {
-                throw e.getCause();
-            }
-        });
+        return (Servers) Proxy.newProxyInstance(
+                Servers.class.getClassLoader(), new Class<?>[] {Servers.class}, (proxy, method, args) -> {
+                    if (method.getName().equals("report")
+                            && ((Endpoint) args[0]).host().equals(world.cluster.ip(FOREIGN))) {
+                        return answer.get();
+                    }
+                    try {
+                        return method.invoke(world.cluster, args);
+                    } catch (InvocationTargetException e) {
+                        throw e.getCause();
+                    }
+                });
     }
 }

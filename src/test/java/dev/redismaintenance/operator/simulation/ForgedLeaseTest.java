@@ -31,7 +31,8 @@ class ForgedLeaseTest {
     private final MaintenanceLoop operator = world.operator();
 
     @Test
-    void the_lease_of_an_operator_for_68_years_is_reported_at_once_and_expires_after_ten_minutes() throws KubernetesException {
+    void the_lease_of_an_operator_for_68_years_is_reported_at_once_and_expires_after_ten_minutes()
+            throws KubernetesException {
         hold(HOLDER, Duration.ofSeconds(Integer.MAX_VALUE));
         world.kubernetes.apply("patch", "cache-0", spec -> {});
 
@@ -60,7 +61,8 @@ class ForgedLeaseTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void a_holder_that_renews_the_lease_and_does_no_work_is_reported(boolean changesItsName) throws KubernetesException {
+    void a_holder_that_renews_the_lease_and_does_no_work_is_reported(boolean changesItsName)
+            throws KubernetesException {
         world.kubernetes.apply("patch", "cache-0", spec -> {});
 
         for (int second = 0; second < 140; second += 10) {
@@ -77,7 +79,8 @@ class ForgedLeaseTest {
     void the_status_is_left_to_a_holder_while_the_maintenances_change() throws KubernetesException {
         world.kubernetes.apply("patch", "cache-0", spec -> {});
         for (int second = 0; second < 400; second += 10) {
-            NodeMaintenance written = Serialization.clone(world.kubernetes.get("patch").orElseThrow());
+            NodeMaintenance written =
+                    Serialization.clone(world.kubernetes.get("patch").orElseThrow());
             written.getMetadata().setResourceVersion(String.valueOf(second / 60));
             world.kubernetes.put(written);
             hold(HOLDER, USUAL);
@@ -88,8 +91,13 @@ class ForgedLeaseTest {
     }
 
     private void hold(String holder, Duration duration) throws KubernetesException {
-        String version = world.kubernetes.lease(InMemoryKubernetes.NAMESPACE, NamespaceLease.NAME).map(LeaseState::version).orElse("");
-        assertTrue(world.kubernetes.writeLease(InMemoryKubernetes.NAMESPACE, NamespaceLease.NAME,
+        String version = world.kubernetes
+                .lease(InMemoryKubernetes.NAMESPACE, NamespaceLease.NAME)
+                .map(LeaseState::version)
+                .orElse("");
+        assertTrue(world.kubernetes.writeLease(
+                InMemoryKubernetes.NAMESPACE,
+                NamespaceLease.NAME,
                 new LeaseState(holder, duration, "2026-01-01T00:00:00Z", version)));
     }
 }

@@ -61,7 +61,8 @@ class ForgedSettingsTest {
         MaintenanceLoop operator = world.operator();
         world.kubernetes.apply("patch", "cache-3", spec -> {});
         world.untilReady(operator, "patch", Reason.InMaintenance);
-        ConfigMap snapshot = world.kubernetes.map(world.kubernetes.snapshotNames().getFirst());
+        ConfigMap snapshot =
+                world.kubernetes.map(world.kubernetes.snapshotNames().getFirst());
         Map<String, String> data = new TreeMap<>(snapshot.getData());
         data.replaceAll((key, text) -> text.replaceAll(" +" + name + ": .*\n", "")
                 .replaceAll("( +)cluster-replica-no-failover: .*\n", "$0$1" + name + ": \"" + recorded + "\"\n"));

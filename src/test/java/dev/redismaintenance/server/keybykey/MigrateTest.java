@@ -34,20 +34,28 @@ class MigrateTest {
     }
 
     @Test
-    void a_password_that_was_found_in_a_pod_goes_to_the_port_at_which_the_operator_has_logged_in() throws ServerException {
-        ConnectionSettings found = new ConnectionSettings(Optional.empty(), Optional.of("made-up"), Optional.empty(), Optional.empty(),
+    void a_password_that_was_found_in_a_pod_goes_to_the_port_at_which_the_operator_has_logged_in()
+            throws ServerException {
+        ConnectionSettings found = new ConnectionSettings(
+                Optional.empty(),
+                Optional.of("made-up"),
+                Optional.empty(),
+                Optional.empty(),
                 Optional.of(host -> Optional.empty()));
         assertEquals(String.valueOf(server.port()), portWith(found));
     }
 
     @Test
     void a_configured_password_goes_to_the_port_that_the_target_names() throws ServerException {
-        assertEquals(CLAIMED_PORT, portWith(new ConnectionSettings(Optional.empty(), Optional.of("made-up"), Optional.empty())));
+        assertEquals(
+                CLAIMED_PORT,
+                portWith(new ConnectionSettings(Optional.empty(), Optional.of("made-up"), Optional.empty())));
     }
 
     private String portWith(ConnectionSettings settings) throws ServerException {
         try (Line line = new Exchange(PATIENCE, PATIENCE).open(server.endpoint(settings))) {
-            return new String(Migrate.between(line, line, TARGET).words(0, List.of(), Duration.ZERO)[2], StandardCharsets.UTF_8);
+            return new String(
+                    Migrate.between(line, line, TARGET).words(0, List.of(), Duration.ZERO)[2], StandardCharsets.UTF_8);
         }
     }
 

@@ -36,7 +36,7 @@ class ReplyLimitsTest {
                 Named.of("a string of 2 GB", "$2000000000\r\n"),
                 Named.of("an array of 2 billion items", "*2000000000\r\n"),
                 Named.of("a text of 1 GB in an array", "*1\r\n$1000000000\r\n"),
-Named.of("a length beyond an int", "$4294967297\r\n"),
+                Named.of("a length beyond an int", "$4294967297\r\n"),
                 Named.of("100,000 nested arrays", "*1\r\n".repeat(100_000)),
                 Named.of("a status without an end", "+" + "x".repeat(MIB)),
                 Named.of("an error without an end", "-" + "x".repeat(MIB)));
@@ -59,7 +59,8 @@ Named.of("a length beyond an int", "$4294967297\r\n"),
     void the_replies_of_one_exchange_share_the_limit() throws Exception {
         String reply = bulk("x".repeat(MIB));
         try (FakeServer server = FakeServer.answering(command -> reply)) {
-            assertOverLimit(() -> exchange.with(server.endpoint(ConnectionSettings.PLAIN), Collections.nCopies(100, Command.of("PING"))));
+            assertOverLimit(() -> exchange.with(
+                    server.endpoint(ConnectionSettings.PLAIN), Collections.nCopies(100, Command.of("PING"))));
         }
     }
 
@@ -69,17 +70,22 @@ Named.of("a length beyond an int", "$4294967297\r\n"),
         try (FakeServer server = FakeServer.answering(command -> bulk(text));
                 Line line = exchange.open(server.endpoint(ConnectionSettings.PLAIN))) {
             for (int i = 0; i < 130; i++) {
-                assertEquals(List.of(new Reply.Text(text)), exchange.read(server.endpoint(ConnectionSettings.PLAIN), PING, first -> List.of()));
+                assertEquals(
+                        List.of(new Reply.Text(text)),
+                        exchange.read(server.endpoint(ConnectionSettings.PLAIN), PING, first -> List.of()));
                 assertEquals(text.length(), ((byte[]) line.ask("PING")).length);
             }
         }
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"%2000000000\r\n", "~2000000000\r\n", ">2000000000\r\n", "=2000000000\r\n", "$-5\r\n", "*-5\r\n"})
+    @ValueSource(
+            strings = {"%2000000000\r\n", "~2000000000\r\n", ">2000000000\r\n", "=2000000000\r\n", "$-5\r\n", "*-5\r\n"
+            })
     void a_reply_that_is_not_resp2_shows_that_the_program_is_no_server(String reply) throws Exception {
         try (FakeServer server = FakeServer.answering(command -> reply)) {
-            ServerException e = assertThrows(ServerException.class, () -> exchange.with(server.endpoint(ConnectionSettings.PLAIN), PING));
+            ServerException e = assertThrows(
+                    ServerException.class, () -> exchange.with(server.endpoint(ConnectionSettings.PLAIN), PING));
             assertEquals(ServerException.Kind.NotRedis, e.kind());
         }
     }
@@ -87,20 +93,24 @@ Named.of("a length beyond an int", "$4294967297\r\n"),
     @Test
     void a_garbled_redirection_is_an_error_like_any_other() throws Exception {
         try (FakeServer server = FakeServer.answering(command -> "-MOVED x\r\n")) {
-            assertEquals(List.of(new Reply.Failure("MOVED x")), exchange.with(server.endpoint(ConnectionSettings.PLAIN), PING));
+            assertEquals(
+                    List.of(new Reply.Failure("MOVED x")),
+                    exchange.with(server.endpoint(ConnectionSettings.PLAIN), PING));
         }
     }
 
     @Test
     void an_array_can_hold_every_type() throws Exception {
-        try (FakeServer server = FakeServer.answering(command -> "*7\r\n:-12\r\n$-1\r\n*-1\r\n-ERR no\r\n+OK\r\n$0\r\n\r\n*1\r\n$2\r\n\r\n\r\n");
+        try (FakeServer server = FakeServer.answering(
+                        command -> "*7\r\n:-12\r\n$-1\r\n*-1\r\n-ERR no\r\n+OK\r\n$0\r\n\r\n*1\r\n$2\r\n\r\n\r\n");
                 Line line = exchange.open(server.endpoint(ConnectionSettings.PLAIN))) {
             List<?> items = (List<?>) line.ask("EXEC");
             assertEquals(-12L, items.get(0));
             assertNull(items.get(1));
             assertNull(items.get(2));
             assertEquals("ERR no", ((JedisDataException) items.get(3)).getMessage());
-            assertEquals(List.of(new Reply.Text("OK"), new Reply.Text(""), new Reply.Items(List.of("\r\n"))),
+            assertEquals(
+                    List.of(new Reply.Text("OK"), new Reply.Text(""), new Reply.Items(List.of("\r\n"))),
                     items.stream().skip(4).map(Reply::of).toList());
         }
     }
@@ -109,7 +119,8 @@ Named.of("a length beyond an int", "$4294967297\r\n"),
     void a_list_of_100000_clients_and_a_hundred_long_keys_are_read() throws Exception {
         String clients = bulk(("x".repeat(449) + "\n").repeat(100_000));
         String key = bulk("k".repeat(MIB / 4));
-        try (FakeServer server = FakeServer.answering(command -> command.contains("LIST") ? clients : "*100\r\n" + key.repeat(100));
+        try (FakeServer server = FakeServer.answering(
+                        command -> command.contains("LIST") ? clients : "*100\r\n" + key.repeat(100));
                 Line line = exchange.open(server.endpoint(ConnectionSettings.PLAIN))) {
             assertEquals(45_000_000, ((byte[]) line.ask("CLIENT", "LIST")).length);
             assertEquals(100, ((List<?>) line.ask("CLUSTER", "GETKEYSINSLOT", "1", "100")).size());
