@@ -63,7 +63,8 @@ public final class SettingsBack {
 
     /** A third value is somebody else's and stays. A server that is down forgets its run-time settings anyway. */
     private Optional<Step.SetSetting> back(NodeId id, String name) {
-        return original(id, name).filter(was -> stillOurs(id, name, was).isPresent() && !refusesNow(id, name)).map(was -> new Step.SetSetting(id, name, was));
+        return original(id, name).filter(was -> stillOurs(id, name, was).isPresent() && !refusesNow(id, name))
+                .map(was -> new Step.SetSetting(id, name, was));
     }
 
     private Optional<String> original(NodeId id, String name) {
