@@ -25,18 +25,20 @@ import java.util.stream.Collectors;
  * <li>it lists the pod's node at the pod's address or hostname, or is just meeting the pod;
  * <li>the pod belongs to a StatefulSet of the nodes that it lists. Such a pod may have a new address, or have lost its disk;
  * <li>its nodes are not of a single StatefulSet, and the pod is named as their pods are;
- * <li>or its nodes announce addresses that are not their pods', and it has contact with the pod's node.
+ * <li>or it has contact with the pod's node at an announced address, which is no other pod's.
  * </ul>
  *
  * <p>The last two do not hold for a node ID with which several pods answer. A cluster accepts what one of its servers accepts.
  */
 final class UnlistedPods {
+    private final List<Probe> probes;
     private final List<Probe> answered;
     private final Map<NodeId, List<Probe>> byId;
     /** By pod, the pods that its server accepts, directly or through others. Each includes the pod itself. */
     private final Map<String, Set<String>> clusters = new HashMap<>();
 
-    private UnlistedPods(List<Probe> answered) {
+    private UnlistedPods(List<Probe> probes, List<Probe> answered) {
+        this.probes = probes;
         this.answered = answered;
         this.byId = answered.stream()
                 .collect(Collectors.groupingBy(probe -> report(probe).id()));
@@ -50,7 +52,7 @@ final class UnlistedPods {
                 .allMatch(probe -> areSiblings(probe.pod(), answered.getFirst().pod()))) {
             return Map.of();
         }
-        return new UnlistedPods(answered).find();
+        return new UnlistedPods(probes, answered).find();
     }
 
     static boolean areSiblings(PodFacts one, PodFacts other) {
@@ -143,7 +145,7 @@ final class UnlistedPods {
         boolean inContact = row.filter(found -> found.linkUp() && !found.failing() && !found.addressUnknown())
                 .isPresent();
         return isNamedLike(members, pod, row.isPresent())
-                || (inContact && !SharedNodeIds.names(report(witness).own(), witness.pod()));
+                || (inContact && probes.stream().noneMatch(other -> SharedNodeIds.names(row.get(), other.pod())));
     }
 
     /** Returns the pods of the witness and of the nodes that it lists, without those that answer with this ID. */
