@@ -8,6 +8,7 @@ import dev.redismaintenance.cluster.text.TimeText;
 import dev.redismaintenance.cluster.text.YamlProblem;
 import dev.redismaintenance.cluster.view.Placement;
 import dev.redismaintenance.cluster.view.Position;
+import dev.redismaintenance.untrusted.UntrustedText;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -166,9 +167,8 @@ public final class SnapshotText {
 
     private static Object yaml(String text) {
         try {
-            return Serialization.unmarshal(text, Object.class);
-        } catch (RuntimeException e) {
-            // a slip such as a tab or a missing quote comes as an exception of the parser below, which has no common class with the others
+            return UntrustedText.yaml(text);
+        } catch (IllegalArgumentException e) {
             throw new UnreadableSnapshot("it is not YAML: " + YamlProblem.of(e, text));
         }
     }

@@ -1,8 +1,10 @@
 package dev.redismaintenance.untrusted;
 
 import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParseException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
@@ -25,6 +27,7 @@ public final class UntrustedText {
     // The servers' settings have the values yes and no.
     private static final YAMLFactory YAML_PARSERS = YAMLFactory.builder()
             .streamReadConstraints(LIMITS)
+            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
             .enable(YAMLParser.Feature.PARSE_BOOLEAN_LIKE_WORDS_AS_STRINGS)
             .enable(YAMLParser.Feature.EMPTY_STRING_AS_NULL)
             .build();
@@ -46,9 +49,9 @@ public final class UntrustedText {
     }
 
     /**
-     * Returns the first document as maps, lists and scalars, or null if there is none.
+     * Returns the document as maps, lists and scalars, or null if there is none.
      *
-     * @throws IllegalArgumentException if the text is not YAML, has an alias, or exceeds a limit
+     * @throws IllegalArgumentException if the text is not YAML, has an alias or a second document, or exceeds a limit
      */
     public static Object yaml(String text) {
         try {
@@ -61,12 +64,17 @@ public final class UntrustedText {
     /** Jackson would read an alias as its name, which is not what its author meant. */
     private static long checkedTokens(String text) throws IOException {
         long count = 0;
+        boolean ended = false;
         try (YAMLParser parser = YAML_PARSERS.createParser(text)) {
             for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
                 if (parser.isCurrentAlias()) {
-                    throw new IllegalArgumentException("line "
-                            + parser.currentTokenLocation().getLineNr() + " has an alias. Write its value instead");
+                    throw new JsonParseException(parser, "it has an alias", parser.currentTokenLocation());
                 }
+                // An empty document after a final "---" is harmless.
+                if (ended && !parser.getText().isEmpty() && token != JsonToken.VALUE_NULL) {
+                    throw new JsonParseException(parser, "it is no single document", parser.currentTokenLocation());
+                }
+                ended |= parser.getParsingContext().inRoot();
                 LIMITS.validateTokenCount(++count);
             }
         }

@@ -77,6 +77,9 @@ class ReportIT {
             if (!List.of(Flavour.REDIS_88, Flavour.VALKEY_91).contains(flavour)) {
                 known.remove(Setting.TLS_CERTIFICATE_USER);
             }
+            if (flavour != Flavour.REDIS_88) {
+                known.remove(Setting.WRITE_PAUSE);
+            }
             if (flavour != Flavour.VALKEY_91) {
                 known.removeAll(List.of(Setting.HANDOVER_BYTES, Setting.PAST_MIGRATIONS, Setting.CLUSTER_DATABASES));
             }

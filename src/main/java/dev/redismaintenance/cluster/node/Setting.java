@@ -29,6 +29,8 @@ public final class Setting {
     public static final String LOG_LEVEL = "loglevel";
     /** Of how many migrations that have ended the server remembers what it knew; Valkey 9. */
     public static final String PAST_MIGRATIONS = "cluster-slot-migration-log-max-len";
+    /** Milliseconds for which the source of an atomic migration pauses writes until the target takes over; Redis 8.4. */
+    public static final String WRITE_PAUSE = "cluster-slot-migration-write-pause-timeout";
     public static final String MIN_REPLICAS_TO_WRITE = "min-replicas-to-write";
     /** Milliseconds without an answer until a server takes another one for failed; and how long it takes the cluster for failed when it was cut off. */
     public static final String NODE_TIMEOUT = "cluster-node-timeout";
@@ -76,7 +78,7 @@ public final class Setting {
             "cluster-preferred-endpoint-type", TLS_AUTH_CLIENTS, MIN_REPLICAS_TO_WRITE);
 
     /** The settings that a maintenance may change. */
-    public static final List<String> CHANGED = List.of(ALLOW_REPLICA_MIGRATION, HANDOVER_BYTES, PAST_MIGRATIONS);
+    public static final List<String> CHANGED = List.of(ALLOW_REPLICA_MIGRATION, HANDOVER_BYTES, PAST_MIGRATIONS, WRITE_PAUSE);
     /**
      * The settings that a snapshot records. Version 498532b keeps a node from promotion whichever version took the snapshot, as during an
      * upgrade or after a rollback, and restores only a recorded value.
@@ -117,7 +119,7 @@ public final class Setting {
             case REPLICA_NO_FAILOVER -> value.equals("no");
             case LOG_LEVEL -> value.equals("notice");
             case DISKLESS_LOAD -> value.equals("disabled");
-            case HANDOVER_BYTES -> isBetween(value, 0, Long.parseLong(given(name)) - 1);
+            case HANDOVER_BYTES, WRITE_PAUSE -> isBetween(value, 0, Long.parseLong(given(name)) - 1);
             case PAST_MIGRATIONS -> isBetween(value, Long.parseLong(given(name)) + 1, Long.MAX_VALUE);
             case REPL_BACKLOG_SIZE -> isBetween(value, 0, (64L << 20) - 1);
             case HZ -> isBetween(value, 0, 498);
@@ -138,6 +140,8 @@ public final class Setting {
             case HANDOVER_BYTES -> "1000000";
             // enough to see how the last ones went; a number that nobody else writes
             case PAST_MIGRATIONS -> "21";
+            // twice the default of cluster-node-timeout; a number that nobody else writes
+            case WRITE_PAUSE -> "30001";
             default -> throw new IllegalArgumentException("maintenance does not change " + name);
         };
     }

@@ -12,9 +12,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
-import org.snakeyaml.engine.v2.exceptions.ReaderException;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
+import org.yaml.snakeyaml.reader.ReaderException;
 
 /**
  * Says why a text is no valid YAML or JSON, and where. The parsers' own messages quote the text, which may be a password
@@ -33,6 +32,7 @@ public final class YamlProblem {
     /** The first cause with a sign in the parser's message applies. */
     private static final List<Cause> CAUSES = List.of(
             new Cause("a name appears twice", "duplicate key", "duplicate field"),
+            new Cause("a value begins with *; quote it, or write the value instead of an alias", "has an alias"),
             new Cause("a tab is used for indentation; use spaces", "(tab)"),
             new Cause("a backslash in double quotes begins no valid escape; use single quotes", "escape"),
             new Cause("a quote is not closed", "quoted scalar", "closing quote", "illegal unquoted character"),
@@ -61,11 +61,6 @@ public final class YamlProblem {
                     "<document start>",
                     "single document",
                     "trailing token"),
-            new Cause(
-                    "a text that begins with a bracket is read as JSON, which needs double quotes and no final comma",
-                    "double-quote",
-                    "unrecognized token",
-                    "expected a valid value"),
             new Cause("it has a control character", "illegal character"),
             new Cause("it is too large or nested too deeply", "exceed"));
 
@@ -77,8 +72,7 @@ public final class YamlProblem {
                 .limit(DEEPEST_CAUSE)
                 .toList()
                 .reversed();
-        if (innermostFirst.getFirst() instanceof ReaderException
-                || innermostFirst.getFirst() instanceof org.yaml.snakeyaml.reader.ReaderException) {
+        if (innermostFirst.getFirst() instanceof ReaderException) {
             return "it has a control character, or is not saved as UTF-8" + placeOfControlCharacter(text);
         }
         return innermostFirst.stream()
@@ -87,13 +81,9 @@ public final class YamlProblem {
                 .orElseGet(() -> cause(String.valueOf(innermostFirst.getFirst().getMessage())));
     }
 
-    /** fabric8 reads YAML with SnakeYAML Engine, and Jackson with SnakeYAML. Both count lines and columns from 0. */
+    /** Jackson reads YAML with SnakeYAML, which counts lines and columns from 0. */
     private static Optional<String> placed(Throwable failure) {
         return switch (failure) {
-            case MarkedYamlEngineException e ->
-                (startsEarlier(e.getContext()) ? e.getContextMark() : e.getProblemMark())
-                        .map(mark -> cause(e.getContext() + " " + e.getProblem())
-                                + place(mark.getLine() + 1, mark.getColumn() + 1));
             case MarkedYAMLException e ->
                 Optional.ofNullable(startsEarlier(e.getContext()) ? e.getContextMark() : e.getProblemMark())
                         .map(mark -> cause(e.getContext() + " " + e.getProblem())

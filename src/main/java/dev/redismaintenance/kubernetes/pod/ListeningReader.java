@@ -31,7 +31,7 @@ import java.util.stream.Stream;
  */
 final class ListeningReader {
     private static final Pattern SERVER = Pattern.compile("(?:.*/)?(?:redis|valkey)-server");
-    private static final Pattern IMAGE = Pattern.compile("(?:.*/)?(?:redis|valkey)(?:-cluster|-stack-server|-bundle)?(?:[:@].*)?");
+    private static final Pattern IMAGE = Pattern.compile("(?:.*/)?(?:redis|valkey)(?:-cluster|-stack-server|-bundle)?(?:[:@].*)?", Pattern.DOTALL);
     private static final Pattern CLIENT = Pattern.compile("(?:tcp-)?(?:redis|valkey|client)(?:-(?:client|server|port|tls))?");
     private static final Pattern OTHERS = Pattern.compile(".*(?:bus|gossip|metric|export|http|sentinel|health|prom).*");
     private static final Pattern CLUSTER = Pattern.compile(".*cluster.*");

@@ -66,7 +66,7 @@ public final class PerPodConnectionChooser implements ConnectionChooser {
     /**
      * Returns the connection settings to try after the first attempt has failed: the pod's own settings, and then those
      * of the pod through which the operator found the cluster. The latter help if the port and TLS are set in a
-     * configuration file, which the operator cannot see. A pod whose spec enables TLS is never tried in plain text.
+     * file that the operator cannot read. A pod whose spec enables TLS is never tried in plain text.
      */
     @Override
     public synchronized List<PodConnection> alternatives(PodFacts pod) {

@@ -20,8 +20,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Which settings of a Valkey hold slots up, or clients, while it gives or takes them in atomic jobs? Changed before they move, put back at
- * the end. They concern migrations and nothing else of the server.
+ * Which settings hold slots up, or clients, or can lose writes, while a server gives or takes slots in atomic jobs? Changed before they
+ * move, put back at the end. They concern migrations and nothing else of the server.
  */
 public enum MoveSetting {
     /**
@@ -30,7 +30,7 @@ public enum MoveSetting {
      * moves become longer (Valkey 9.1.2, {@code slotExportTryDoPause}). The target takes over only when it has worked off all that was unsent,
      * whatever the limit is: the mark of the pause comes behind it in the same stream.
      */
-    HANDOVER_BYTES(Setting.HANDOVER_BYTES, "slot migrations complete without waiting") {
+    HANDOVER_BYTES(Setting.HANDOVER_BYTES, MoveWay.ATOMIC_FROM_SOURCE, "slot migrations complete without waiting") {
         /** Below zero there is no limit. */
         @Override
         public boolean holdsUp(String value) {
@@ -42,7 +42,7 @@ public enum MoveSetting {
      * deletes when it has given a slot (9.1.2, {@code clusterIsAnySlotExporting}). A thousand make writes four times as dear, a move three times as
      * long and its pauses six times (measured). A big node moves in hundreds of jobs, and those who take them would remember them for as long as they run. The newest stay.
      */
-    PAST_MIGRATIONS(Setting.PAST_MIGRATIONS, "completed migrations do not slow down writes") {
+    PAST_MIGRATIONS(Setting.PAST_MIGRATIONS, MoveWay.ATOMIC_FROM_SOURCE, "completed migrations do not slow down writes") {
         @Override
         public boolean holdsUp(String value) {
             return isLess(Setting.given(Setting.PAST_MIGRATIONS), value);
@@ -52,18 +52,41 @@ public enum MoveSetting {
         boolean ofTakersToo() {
             return true;
         }
+    },
+    /**
+     * A Redis source accepts writes again after this time, and they are lost if a frozen target then wakes up and takes over
+     * ({@code asmCron}). A pause that outlasts the detection of the failure ends in CLUSTERDOWN instead (measured, 8.8).
+     */
+    WRITE_PAUSE(Setting.WRITE_PAUSE, MoveWay.ATOMIC_FROM_TARGET, "no write is accepted before a frozen target counts as failed") {
+        @Override
+        public boolean holdsUp(String value) {
+            return isLess(value, Setting.given(Setting.WRITE_PAUSE));
+        }
+
+        /** A longer pause has its price: the source also waits that long for a target that has crashed. */
+        @Override
+        boolean isNeeded(String value, NodeReport server) {
+            return server.setting(Setting.NODE_TIMEOUT).filter(timeout -> Long.parseLong(value) / 2 < Long.parseLong(timeout)).isPresent();
+        }
     };
 
     private final String setting;
+    private final MoveWay way;
     private final String purpose;
 
-    MoveSetting(String setting, String purpose) {
+    MoveSetting(String setting, MoveWay way, String purpose) {
         this.setting = setting;
+        this.way = way;
         this.purpose = purpose;
     }
 
     /** Is this a value that maintenance changes? */
     public abstract boolean holdsUp(String value);
+
+    /** Returns whether this server needs the change of a value that {@link #holdsUp}. */
+    boolean isNeeded(String value, NodeReport server) {
+        return true;
+    }
 
     /** Does it matter on the servers that take slots as well? */
     boolean ofTakersToo() {
@@ -85,14 +108,13 @@ public enum MoveSetting {
         if (puttingBack || s.mark().isEmpty() && shared) {
             return Optional.empty();
         }
-        List<Transfer> forked = transfers.stream()
-                .filter(t -> Room.way(s.view(), t, s.rights().keyLoss()) == MoveWay.ATOMIC_FROM_SOURCE).toList();
-        Set<NodeId> givers = forked.stream().map(Transfer::from).collect(Collectors.toCollection(TreeSet::new));
-        Set<NodeId> takers = forked.stream().map(Transfer::to).filter(id -> !givers.contains(id))
-                .collect(Collectors.toCollection(TreeSet::new));
         List<Step.SetSetting> steps = new ArrayList<>();
         List<String> why = new ArrayList<>();
         for (MoveSetting setting : values()) {
+            List<Transfer> forked = transfers.stream().filter(t -> Room.way(s.view(), t, s.rights().keyLoss()) == setting.way).toList();
+            Set<NodeId> givers = forked.stream().map(Transfer::from).collect(Collectors.toCollection(TreeSet::new));
+            Set<NodeId> takers = forked.stream().map(Transfer::to).filter(id -> !givers.contains(id))
+                    .collect(Collectors.toCollection(TreeSet::new));
             List<NodeId> on = Stream.concat(givers.stream(), takers.stream().filter(id -> setting.ofTakersToo()))
                     .filter(id -> !Decisions.settingsDenied(s, id) && setting.isToBeChanged(s, id)).toList();
             if (!on.isEmpty()) {
@@ -112,6 +134,7 @@ public enum MoveSetting {
     private boolean isToBeChanged(Situation s, NodeId server) {
         Optional<String> recorded = s.recorded().flatMap(r -> r.placement().setting(server, setting)).filter(this::holdsUp);
         Optional<NodeReport> report = s.view().report(server);
-        return recorded.isPresent() && recorded.equals(report.flatMap(r -> r.setting(setting)));
+        return recorded.isPresent() && recorded.equals(report.flatMap(r -> r.setting(setting)))
+                && isNeeded(recorded.get(), report.orElseThrow());
     }
 }

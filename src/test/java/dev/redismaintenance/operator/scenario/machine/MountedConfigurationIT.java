@@ -36,6 +36,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -55,7 +56,8 @@ class MountedConfigurationIT {
     private Path folder;
 
     @Test
-    void the_annotation_alone_is_enough_and_nothing_shows_the_password() throws Exception {
+    void the_annotation_alone_is_enough_nothing_shows_the_password_and_the_verdict_names_a_missing_one()
+            throws Exception {
         try (Ground ground = new Ground();
                 RedisCluster cluster = spec(ground, "valkey:9.1", FILE + "masterauth " + PASSWORD)
                         .layout("worker-1", NODE, "worker-3", "worker-3", "worker-1", NODE)
@@ -89,6 +91,24 @@ class MountedConfigurationIT {
             cordon(ground, false);
             maintenances.awaitGone(NODE);
             assertEquals(before, cluster.placement());
+
+            cluster.pods().forEach(pod -> set(cluster, pod, "masterauth", ""));
+            cluster.pods().subList(3, 6).forEach(pod -> forgetCopy(cluster, pod));
+            // A changed annotation has the cluster checked at once.
+            ground.client
+                    .apps()
+                    .statefulSets()
+                    .inNamespace(ground.namespace)
+                    .withName("cache")
+                    .edit(set -> set.edit()
+                            .editMetadata()
+                            .addToAnnotations("redis-maintenance.dev/placement", "keep")
+                            .and()
+                            .build());
+            String verdict = Awaitility.await("the verdict")
+                    .atMost(Duration.ofMinutes(3))
+                    .until(() -> drainable(ground), text -> text.startsWith("False WaitingForReplica"));
+            assertTrue(verdict.contains("has no primaryauth") && verdict.contains("CONFIG SET primaryauth"), verdict);
         }
     }
 
@@ -179,6 +199,28 @@ class MountedConfigurationIT {
                 secret -> new SecretBuilder(secret)
                         .addToStringData("password", "unused")
                         .build());
+    }
+
+    private static void set(RedisCluster cluster, String pod, String name, String value) {
+        try (Jedis server = cluster.jedis(pod)) {
+            server.configSet(name, value);
+        }
+    }
+
+    /** Lets the replica follow the primary of the next shard, from which it has never had a copy. */
+    private static void forgetCopy(RedisCluster cluster, String pod) {
+        try (Jedis server = cluster.jedis(pod)) {
+            server.clusterReplicate(cluster.nodeId("cache-" + (cluster.pods().indexOf(pod) + 2) % 3));
+        }
+    }
+
+    private static String drainable(Ground ground) {
+        return ground.client.resources(ProtectedCluster.class).inNamespace(ground.namespace).list().getItems().stream()
+                .flatMap(cluster -> Stream.ofNullable(cluster.getStatus()))
+                .flatMap(status -> status.conditions().stream())
+                .filter(condition -> condition.type().equals("Drainable"))
+                .map(condition -> condition.status() + " " + condition.reason() + ": " + condition.message())
+                .collect(Collectors.joining());
     }
 
     private static void cordon(Ground ground, boolean unschedulable) {
