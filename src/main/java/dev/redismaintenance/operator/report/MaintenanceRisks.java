@@ -3,6 +3,7 @@ package dev.redismaintenance.operator.report;
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.node.Setting;
+import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.slots.MoveWay;
 import dev.redismaintenance.cluster.text.Bytes;
 import dev.redismaintenance.cluster.text.Plural;
@@ -14,6 +15,7 @@ import dev.redismaintenance.operator.resource.Finding;
 import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.WorkerLoss;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -53,8 +55,27 @@ final class MaintenanceRisks {
      */
     static Stream<ConditionSentence> of(Situation s, boolean machineDown) {
         return s.recorded()
-                .map(r -> new MaintenanceRisks(s, r.placement(), machineDown ? s.machineOfTarget() : Set.of()).all())
+                .map(r -> new MaintenanceRisks(s, r.placement(), machineDown ? goingDown(s) : Set.of()).all())
                 .orElseGet(Stream::empty);
+    }
+
+    /** Returns the nodes on the workers in maintenance. The pod itself counts until it is a working copy on another worker. */
+    private static Set<NodeId> goingDown(Situation s) {
+        Set<NodeId> down = new HashSet<>(s.machineOfTarget());
+        s.node().filter(own -> isCopyElsewhere(s)).ifPresent(down::remove);
+        return down;
+    }
+
+    /** Returns whether the pod receives the writes of its primary on a worker that none of its maintenances names. */
+    static boolean isCopyElsewhere(Situation s) {
+        Optional<String> worker = s.target()
+                .filter(node -> node.receivesStream()
+                        && node.pod().filter(PodFacts::terminating).isEmpty())
+                .flatMap(Member::machine);
+        return worker.isPresent()
+                && s.began().isPresent()
+                && !worker.equals(s.began())
+                && s.alsoHeldBy().stream().noneMatch(other -> other.machine().equals(worker));
     }
 
     private Stream<ConditionSentence> all() {

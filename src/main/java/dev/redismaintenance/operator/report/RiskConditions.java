@@ -43,9 +43,12 @@ final class RiskConditions {
     static void entering(
             ConditionList conditions, Situation s, Request request, Decision decision, Optional<Rehearsal> dryRun) {
         Optional<Situation> end = dryRun.map(Rehearsal::last).or(() -> foreseen(s, request, decision));
-        end.ifPresentOrElse(
-                last -> ConditionSentence.add(conditions, ReducedRedundancy, MaintenanceRisks.of(last, true)),
-                () -> keep(conditions, ReducedRedundancy, s));
+        // The earlier text predicted a shard without this pod, so it must not be kept once the pod is back in its
+        // shard.
+        end.or(() -> Optional.of(s).filter(MaintenanceRisks::isCopyElsewhere))
+                .ifPresentOrElse(
+                        last -> ConditionSentence.add(conditions, ReducedRedundancy, MaintenanceRisks.of(last, true)),
+                        () -> keep(conditions, ReducedRedundancy, s));
         // The server's setup cannot be compared with that of other nodes while it is unreachable, so keep NodesDiffer
         // as it was.
         end.filter(last -> last.target().filter(Member::reachable).isPresent())

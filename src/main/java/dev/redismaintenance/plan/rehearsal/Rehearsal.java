@@ -12,6 +12,7 @@ import dev.redismaintenance.plan.Step;
 import dev.redismaintenance.plan.pod.EnterPlanner;
 import dev.redismaintenance.plan.pod.LeavePlanner;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -45,7 +46,7 @@ public record Rehearsal(List<Foreseen> steps, Decision end, int survivesInMainte
      * @param seconds  that the copying takes, at measured rates
      * @param message  what is done, with the estimate
      * @param gates    the gates that were asked before it, with their answers
-     * @param survives how many further failures of voters the cluster survives after it
+     * @param survives how many further failures of voters the cluster survives after it, beyond those on workers that may go down
      */
     public record Foreseen(Step step, Optional<String> from, Optional<String> to, long bytes, long seconds, String message, List<Verdict> gates, int survives) {
     }
@@ -64,7 +65,7 @@ public record Rehearsal(List<Foreseen> steps, Decision end, int survivesInMainte
                 return new Rehearsal(steps, decision, s.view().survivableFailures(s.machineOfTarget()), s);
             }
             Situation after = Imagined.after(s, act.step(), request);
-            steps.add(foreseen(act, s, after));
+            steps.add(foreseen(act, s, after, entering));
             s = after;
         }
         throw new IllegalStateException("no end after " + BOUND + " steps, the last: " + steps.get(BOUND - 1));
@@ -92,12 +93,25 @@ public record Rehearsal(List<Foreseen> steps, Decision end, int survivesInMainte
         return new Decision.Planned(Reason.Planned, so + ". The next steps depend on the result: " + end.message(), end.gates());
     }
 
-    private static Foreseen foreseen(Decision.Act act, Situation before, Situation after) {
+    private static Foreseen foreseen(Decision.Act act, Situation before, Situation after, boolean entering) {
         Estimate estimate = Estimate.of(act.step(), before);
         String message = act.message() + (estimate.bytes() == 0 ? "" : "; about " + Bytes.text(estimate.bytes()) + ", " + estimate.seconds() + " s");
         Ends ends = Ends.of(act.step());
         return new Foreseen(act.step(), ends.from().map(before.view()::nameOf), ends.to().map(before.view()::nameOf), estimate.bytes(), estimate.seconds(), message,
-                act.gates(), after.view().survivableFailures(Set.of()));
+                act.gates(), after.view().survivableFailures(down(after, entering)));
+    }
+
+    /**
+     * Returns the nodes that the check of the majority counts as down, so that a plan and the condition QuorumVerified agree. The pod
+     * itself hands its vote over before it stops. So do its neighbours, but only in the maintenance of their whole worker.
+     */
+    private static Set<NodeId> down(Situation s, boolean entering) {
+        Set<NodeId> down = new HashSet<>(s.released());
+        if (entering && s.subject().machine().isEmpty()) {
+            down.addAll(s.machineOfTarget());
+        }
+        s.node().ifPresent(down::remove);
+        return down;
     }
 
     /** Who gives and who takes. */

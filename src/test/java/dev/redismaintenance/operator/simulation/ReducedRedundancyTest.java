@@ -8,6 +8,8 @@ import dev.redismaintenance.api.AllowKeyLoss;
 import dev.redismaintenance.api.Condition;
 import dev.redismaintenance.api.ConditionType;
 import dev.redismaintenance.api.Mode;
+import dev.redismaintenance.api.NodeMaintenance;
+import dev.redismaintenance.api.PlanStep;
 import dev.redismaintenance.cluster.node.Setting;
 import dev.redismaintenance.memory.Flavour;
 import dev.redismaintenance.memory.InMemoryCluster;
@@ -114,6 +116,42 @@ class ReducedRedundancyTest {
             assertEquals("", cost());
             return world.ready("patch").equals("True " + Reason.InMaintenance);
         });
+    }
+
+    @Test
+    void a_pod_that_replicates_on_another_worker_counts_as_a_replica_again() {
+        start(Topology.of(3, 1, 0));
+        world.kubernetes.apply("patch", "cache-1", spec -> {});
+        world.untilReady(operator, "patch", Reason.InMaintenance);
+        assertTrue(cost().contains("cache-4 has no replica"), cost());
+
+        world.pods.moveTo("cache-1", "another-worker");
+
+        world.until(operator, "the end of the cost", () -> cost().isEmpty());
+        assertTrue(world.cluster.inSync("cache-1"));
+        world.untilReady(operator, "patch", Reason.InMaintenance);
+        assertEquals("", cost());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"cache-0, 1", "cache-5, 0"})
+    void the_plan_and_the_condition_of_a_dry_run_count_the_same_failures(String pod, int survived) {
+        start(Topology.of(3, 1, 0).onMachine("shared", "cache-0", "cache-5"));
+        world.kubernetes.apply("patch", pod, spec -> spec.setDryRun(true));
+        world.until(operator, "planned", () -> world.ready("patch").equals("False " + Reason.Planned));
+        NodeMaintenance planned = world.kubernetes.get("patch").orElseThrow();
+
+        String condition = ConditionList.find(planned, ConditionType.QuorumVerified)
+                .orElseThrow()
+                .getMessage();
+        assertTrue(condition.contains("survives " + survived + " more failure"), condition);
+        assertEquals(survived, planned.getStatus().getFailureTolerance().getInMaintenance());
+        assertEquals(
+                List.of(survived),
+                planned.getStatus().getPlan().stream()
+                        .map(PlanStep::getSurvives)
+                        .distinct()
+                        .toList());
     }
 
     @Test
