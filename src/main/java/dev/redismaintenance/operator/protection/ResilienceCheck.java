@@ -2,6 +2,7 @@ package dev.redismaintenance.operator.protection;
 
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.Role;
+import dev.redismaintenance.cluster.node.Setting;
 import dev.redismaintenance.cluster.text.Plural;
 import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.Member;
@@ -10,7 +11,9 @@ import dev.redismaintenance.plan.FailureDomain;
 import dev.redismaintenance.plan.WorkerLoss;
 import dev.redismaintenance.plan.repair.PlacementRepairSearch;
 import dev.redismaintenance.plan.repair.RepairAdvice;
+import dev.redismaintenance.plan.replica.BrokenReplicationLink;
 import dev.redismaintenance.plan.replica.TakeoverChecks;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -63,15 +66,40 @@ final class ResilienceCheck {
         // Report a missing primary or replica before a bad spread over the workers, because the spread cannot be judged
         // reliably then. The worker of a node that is down may be unknown, and a new cluster's roles may change.
         boolean lacks = primaryDown || hasRisk(working, domains);
-        List<String> missing = view.all().stream()
+        List<Member> missing = view.all().stream()
                 .filter(m -> idle.contains(m.id()) && (m.voter() || m.role() == Role.REPLICA))
-                .map(Member::name)
+                .sorted(Comparator.comparing(Member::name))
                 .toList();
         if (lacks && !missing.isEmpty()) {
-            return ConditionResult.of(ProtectionReason.CopyMissing, "This concerns " + Plural.some(missing) + ".");
+            ProtectionReason reason = ProtectionReason.CopyMissing;
+            return new ConditionResult(
+                    reason.status(),
+                    reason.name(),
+                    reason.sentence() + " This concerns "
+                            + Plural.some(missing.stream().map(Member::name).toList()) + ". "
+                            + repair(view, missing.getFirst()));
         }
         return misplaced.orElseGet(() -> ConditionResult.of(
                 domains.size() > 1 ? ProtectionReason.SurvivesZone : ProtectionReason.SurvivesWorker));
+    }
+
+    /** Returns the next step for a node that does not work. */
+    private static String repair(ClusterView view, Member node) {
+        Optional<Member> primary = view.primaryOf(node.id()).filter(other -> node.role() == Role.REPLICA);
+        if (node.pod().isEmpty()) {
+            return "No running pod has that node. Start its pod again. If its files are lost, run CLUSTER FORGET "
+                    + node.id().value() + " on each server, and the next verdict says how to replace it.";
+        }
+        if (!node.reachable()) {
+            return "Find out why " + node.name() + " does not answer: kubectl describe pod " + node.name() + " -n "
+                    + node.pod().orElseThrow().reach().container().namespace();
+        }
+        if (primary.filter(own -> TakeoverChecks.promotionDisabled(node, own)).isPresent()) {
+            return "Set " + Setting.REPLICA_NO_FAILOVER + " to no on " + node.name() + ", also in its configuration.";
+        }
+        return primary.flatMap(own -> BrokenReplicationLink.repair(view, node, own))
+                .map(why -> "The cause: " + why)
+                .orElse("Wait if " + node.name() + " is copying or has just started. Otherwise its log says why.");
     }
 
     private static boolean works(ClusterView view, Member node) {

@@ -3,7 +3,6 @@ package dev.redismaintenance.plan.repair;
 import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.node.NodeRow;
 import dev.redismaintenance.cluster.node.Setting;
-import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.text.ShellText;
 import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.Member;
@@ -31,8 +30,14 @@ public record RepairAdvice(FailureDomain domain) {
 
     /** Returns the advice as sentences without the last full stop. */
     public String of(ClusterView view, RepairPlan plan) {
+        PodAdvice pods = new PodAdvice(view, domain);
+        // Without enough workers, new roles can still save a shard, but never the majority.
+        if (pods.lacksPlaces()
+                && WorkerLoss.ofCopies(WorkerLoss.positions(view), domain).isEmpty()) {
+            return pods.text();
+        }
         if (plan.changes().isEmpty()) {
-            return unfitReplica(view).orElseGet(() -> otherwise(view));
+            return unfitReplica(view).orElseGet(pods::text);
         }
         return plan.changes().getFirst() instanceof PlacementChange.Copies copies ? copies(copies) : failovers(plan);
     }
@@ -125,44 +130,5 @@ public record RepairAdvice(FailureDomain domain) {
                                 .map(why -> "A failover has to wait, because the replica " + replica.name() + " " + why)
                                 .stream()))
                 .findFirst();
-    }
-
-    private String otherwise(ClusterView view) {
-        String kind = domain.kind();
-        if (WorkerLoss.mostPrimaries((int) view.voters().count()) == 0) {
-            return "Add shards: only a cluster of three or more can elect a replica";
-        }
-        Optional<Member> replica = atRisk(view).stream()
-                .flatMap(primary -> view.replicasOf(primary.id()).stream())
-                .filter(Member::available)
-                .findFirst();
-        if (replica.isEmpty()
-                || atRisk(view).stream()
-                        .anyMatch(primary -> view.replicasOf(primary.id()).isEmpty())) {
-            return "Give each shard a replica that does not share its " + kind;
-        }
-        String spread = "Spread the pods of each shard over three " + kind
-                + "s, with an anti-affinity or a topology spread constraint";
-        if (!domain.equals(FailureDomain.WORKER)) {
-            return spread;
-        }
-        return spread + ". If no volume binds the replica " + replica.get().name()
-                + " to its worker, this moves it, and its shard lacks it meanwhile: " + move(replica.get());
-    }
-
-    /**
-     * Returns the command that moves a replica to another worker. The command first checks that the pod is still a
-     * replica in sync, because the advice can be minutes old, and the webhook never refuses a deletion.
-     */
-    private static String move(Member replica) {
-        PodFacts pod = replica.pod().orElseThrow();
-        String worker = ShellText.quote(pod.kubernetesNode().orElse(""));
-        String delete = "kubectl delete pod " + pod.name() + " -n "
-                + pod.reach().container().namespace();
-        String move = pod.nodeClosed()
-                ? delete
-                : "kubectl cordon " + worker + "; " + delete + PAUSE + "kubectl uncordon " + worker;
-        return "if " + CliCommand.on(List.of(replica), "INFO replication") + " | grep -q master_link_status:up; then "
-                + move + "; else echo 'The pod is no replica in sync, so wait for the next verdict'; fi";
     }
 }

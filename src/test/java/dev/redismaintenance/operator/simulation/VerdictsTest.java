@@ -229,6 +229,36 @@ class VerdictsTest {
     }
 
     @Test
+    void four_shards_on_three_workers_are_told_to_add_a_worker_and_are_resilient_with_it() {
+        create(SimulatedNamespace.pairs(0, 1, 1, 2, 2, 0, 0, 2));
+
+        String message = await(RESILIENT, "False MajorityOnOneWorker");
+
+        assertTrue(
+                message.contains(
+                                "4 primaries need 4 workers, and the pods span 3. Add a worker, and move the replica cache-4 there")
+                        && message.endsWith("An odd number of shards needs only three workers")
+                        && !message.contains("kubectl"),
+                message);
+        namespace.addWorker("worker-3");
+        namespace.pods.scheduler().preferOnce("cache-4", "worker-3");
+        namespace.pods.scheduler().evict("cache-4");
+        namespace.seconds(NEXT_CHECK);
+        assertEquals(List.of("kubectl exec cache-4"), execs(await(RESILIENT, "False MajorityOnOneWorker")));
+        cache.servers.personFailsOver("cache-4");
+        await(RESILIENT, "True SurvivesWorker");
+    }
+
+    @Test
+    void a_replica_that_may_not_be_promoted_is_told_its_setting() {
+        create(SAMPLE);
+        cache.servers.configure("cache-4", "cluster-replica-no-failover", "yes");
+
+        assertTrue(
+                await(RESILIENT, "Unknown CopyMissing").contains("Set cluster-replica-no-failover to no on cache-4"));
+    }
+
+    @Test
     void a_cluster_without_replicas_is_told_to_add_them() {
         create(Topology.of(3, 0, 0));
 
