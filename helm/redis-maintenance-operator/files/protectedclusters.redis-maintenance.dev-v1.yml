@@ -8,6 +8,8 @@ spec:
   names:
     kind: "ProtectedCluster"
     plural: "protectedclusters"
+    shortNames:
+    - "rpcl"
     singular: "protectedcluster"
   scope: "Namespaced"
   versions:
@@ -27,8 +29,14 @@ spec:
     - jsonPath: ".status.conditions[?(@.type==\"Resilient\")].status"
       name: "Resilient"
       type: "string"
+    - jsonPath: ".status.conditions[?(@.type==\"Serving\")].status"
+      name: "Serving"
+      type: "string"
     - jsonPath: ".status.reason"
       name: "Reason"
+      type: "string"
+    - jsonPath: ".status.stalled.reason"
+      name: "Stalled"
       type: "string"
     - jsonPath: ".status.checkedAt"
       name: "Checked"
@@ -50,7 +58,7 @@ spec:
                 format: "date-time"
                 type: "string"
               conditions:
-                description: "The conditions Protected, Drainable and Resilient."
+                description: "The conditions Protected, Drainable, Resilient and Serving."
                 items:
                   properties:
                     lastTransitionTime:
@@ -71,7 +79,7 @@ spec:
                       - "Unknown"
                       type: "string"
                     type:
-                      description: "Protected, Drainable or Resilient."
+                      description: "Protected, Drainable, Resilient or Serving."
                       type: "string"
                   required:
                   - "lastTransitionTime"
@@ -91,8 +99,9 @@ spec:
                 description: "Number of pods of the cluster."
                 type: "integer"
               reason:
-                description: "Reason of the condition that needs attention most. Absent\
-                  \ if none does."
+                description: "The worst finding: an outage, then MaintenanceStalled,\
+                  \ then the reason of another condition. Absent if nothing needs\
+                  \ attention."
                 type: "string"
               repair:
                 description: "The repair of the placement. Absent while the placement\
@@ -132,6 +141,21 @@ spec:
                 items:
                   type: "string"
                 type: "array"
+              stalled:
+                description: "A maintenance of the cluster that needs a person. Absent\
+                  \ if none does."
+                properties:
+                  maintenance:
+                    description: "Name of the NodeMaintenance, whose status has the\
+                      \ next step."
+                    type: "string"
+                  reason:
+                    description: "The reason of its condition Stalled."
+                    type: "string"
+                required:
+                - "maintenance"
+                - "reason"
+                type: "object"
               workers:
                 description: "Up to ten workers: first those that could not be drained,\
                   \ then those whose drain has a cost."

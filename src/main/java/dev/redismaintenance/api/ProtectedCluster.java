@@ -6,12 +6,14 @@ import io.fabric8.kubernetes.api.model.Namespaced;
 import io.fabric8.kubernetes.client.CustomResource;
 import io.fabric8.kubernetes.model.annotation.Group;
 import io.fabric8.kubernetes.model.annotation.Plural;
+import io.fabric8.kubernetes.model.annotation.ShortNames;
 import io.fabric8.kubernetes.model.annotation.Version;
 
 /** The operator's report about one cluster that has opted in to automatic maintenance. It has no spec, and only the operator writes it. */
 @Group(NodeMaintenance.GROUP)
 @Version("v1alpha1")
 @Plural("protectedclusters")
+@ShortNames("rpcl")
 @AdditionalPrinterColumn(name = "Shards", jsonPath = ".status.shards", type = AdditionalPrinterColumn.Type.INTEGER)
 @AdditionalPrinterColumn(name = "Pods", jsonPath = ".status.pods", type = AdditionalPrinterColumn.Type.INTEGER)
 @AdditionalPrinterColumn(
@@ -26,7 +28,15 @@ import io.fabric8.kubernetes.model.annotation.Version;
         name = "Resilient",
         jsonPath = ".status.conditions[?(@.type==\"Resilient\")].status",
         type = AdditionalPrinterColumn.Type.STRING)
+@AdditionalPrinterColumn(
+        name = "Serving",
+        jsonPath = ".status.conditions[?(@.type==\"Serving\")].status",
+        type = AdditionalPrinterColumn.Type.STRING)
 @AdditionalPrinterColumn(name = "Reason", jsonPath = ".status.reason", type = AdditionalPrinterColumn.Type.STRING)
+@AdditionalPrinterColumn(
+        name = "Stalled",
+        jsonPath = ".status.stalled.reason",
+        type = AdditionalPrinterColumn.Type.STRING)
 @AdditionalPrinterColumn(
         name = "Checked",
         jsonPath = ".status.checkedAt",
@@ -34,7 +44,7 @@ import io.fabric8.kubernetes.model.annotation.Version;
         priority = 1)
 public class ProtectedCluster extends CustomResource<Void, ProtectedClusterStatus> implements Namespaced {
     static final String DESCRIPTION =
-            "Says whether a cluster with the annotation redis-maintenance.dev/automatic is protected, "
+            "Says whether a cluster with the annotation redis-maintenance.dev/automatic serves and is protected, "
                     + "whether its workers could be drained now, and which failures it survives. "
                     + "The operator creates, updates and deletes it.";
 

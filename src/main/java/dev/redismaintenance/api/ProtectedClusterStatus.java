@@ -16,14 +16,16 @@ public record ProtectedClusterStatus(
         @JsonPropertyDescription("Number of pods of the cluster.")
         int pods,
 
-        @JsonPropertyDescription("Reason of the condition that needs attention most. Absent if none does.")
+        @JsonPropertyDescription(
+                "The worst finding: an outage, then MaintenanceStalled, then the reason of another condition. "
+                        + "Absent if nothing needs attention.")
         String reason,
 
         @JsonPropertyDescription(
                 "When the cluster was last checked. While the operator runs, that is at most five minutes ago.")
         String checkedAt,
 
-        @JsonPropertyDescription("The conditions Protected, Drainable and Resilient.")
+        @JsonPropertyDescription("The conditions Protected, Drainable, Resilient and Serving.")
         List<ClusterCondition> conditions,
 
         @JsonPropertyDescription("The StatefulSets or other controllers whose pods have opted in.")
@@ -40,9 +42,12 @@ public record ProtectedClusterStatus(
         List<String> spares,
 
         @JsonPropertyDescription("The repair of the placement. Absent while the placement needs none.")
-        Repair repair) {
+        Repair repair,
 
-    /** Creates the status of a cluster whose placement needs no repair. */
+        @JsonPropertyDescription("A maintenance of the cluster that needs a person. Absent if none does.")
+        Stalled stalled) {
+
+    /** Creates the status of a cluster whose placement needs no repair, and that has no stalled maintenance. */
     public ProtectedClusterStatus(
             Integer shards,
             int pods,
@@ -53,7 +58,7 @@ public record ProtectedClusterStatus(
             List<Worker> workers,
             Integer omittedWorkers,
             List<String> spares) {
-        this(shards, pods, reason, checkedAt, conditions, workloads, workers, omittedWorkers, spares, null);
+        this(shards, pods, reason, checkedAt, conditions, workloads, workers, omittedWorkers, spares, null, null);
     }
 
     /** Creates the status of a cluster that has no spare servers (primaries without slots). */
@@ -76,10 +81,10 @@ public record ProtectedClusterStatus(
         spares = List.copyOf(Lists.orEmpty(spares));
     }
 
-    /** The condition Protected, Drainable or Resilient, with the usual fields of a Kubernetes condition. */
+    /** The condition Protected, Drainable, Resilient or Serving, with the usual fields of a Kubernetes condition. */
     @JsonIgnoreProperties(ignoreUnknown = true)
     public record ClusterCondition(
-            @Required @JsonPropertyDescription("Protected, Drainable or Resilient.")
+            @Required @JsonPropertyDescription("Protected, Drainable, Resilient or Serving.")
             String type,
 
             @Required @JsonPropertyDescription("True, False or Unknown.")
@@ -110,6 +115,15 @@ public record ProtectedClusterStatus(
 
             @JsonPropertyDescription("The last value of the annotation placement, which lasts if that is removed.")
             String placement) {}
+
+    /** A NodeMaintenance of one of the cluster's pods or workers that has the condition Stalled. */
+    @JsonIgnoreProperties(ignoreUnknown = true)
+    public record Stalled(
+            @Required @JsonPropertyDescription("Name of the NodeMaintenance, whose status has the next step.")
+            String maintenance,
+
+            @Required @JsonPropertyDescription("The reason of its condition Stalled.")
+            String reason) {}
 
     /** The state of the placement repair, whose steps let the cluster survive the loss of any one worker or zone. */
     @JsonInclude(JsonInclude.Include.NON_EMPTY)

@@ -11,10 +11,12 @@ import dev.redismaintenance.operator.protection.AnnotationCheck;
 import dev.redismaintenance.operator.protection.MissedHandoverReporter;
 import dev.redismaintenance.operator.protection.ProtectedClusterCheck;
 import dev.redismaintenance.operator.protection.ProtectionMonitor;
+import dev.redismaintenance.operator.sdk.InformerHealth;
 import dev.redismaintenance.operator.sdk.OperatorMetrics;
 import dev.redismaintenance.operator.sdk.PassQueueRunner;
 import dev.redismaintenance.threads.DaemonThreads;
 import dev.redismaintenance.threads.SharedTimer;
+import dev.redismaintenance.webhook.Webhook;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.quarkus.runtime.ShutdownEvent;
 import io.quarkus.runtime.StartupEvent;
@@ -23,6 +25,7 @@ import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Singleton;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -63,7 +66,8 @@ final class ProtectionMonitorStarter {
             ProtectedClusterApi api,
             MaintenanceLoop loop,
             PassQueueRunner passes,
-            OperatorMetrics metrics) {
+            OperatorMetrics metrics,
+            WebhookStarter webhook) {
         Clock clock = Clock.systemUTC();
         AnnotationCheck annotations =
                 new AnnotationCheck(kubernetes, config.automatic(), clock, metrics::ineffectiveAnnotations);
@@ -78,7 +82,12 @@ final class ProtectionMonitorStarter {
             timer.every(
                     TICK,
                     "the check of protected clusters",
-                    new ProtectionMonitor(check, checks, metrics::verdicts, passes::addRepair)::tick);
+                    new ProtectionMonitor(
+                            check,
+                            checks,
+                            metrics::verdicts,
+                            passes::addRepair,
+                            () -> whyNotReady(webhook.health(), informers))::tick);
             MissedHandoverReporter missed = new MissedHandoverReporter(
                     new InformerPodsAndWorkers(informers),
                     kubernetes,
@@ -89,6 +98,16 @@ final class ProtectionMonitorStarter {
             informers.pods().tell(missed::changed);
             missedHandoverTimer.every(TICK, "the report of missed handovers", missed::report);
         }
+    }
+
+    /** Asks what the two readiness checks ask. */
+    private static Optional<String> whyNotReady(Webhook.Health webhook, Informers informers) {
+        if (!webhook.ready()) {
+            return webhook.problem();
+        }
+        return InformerHealth.lacking(informers.states()).stream()
+                .findFirst()
+                .map(watch -> "Its watch of " + watch.name() + " is " + watch.phase() + ".");
     }
 
     @Produces

@@ -34,7 +34,7 @@ final class WebhookStarter {
     private static final int DEFAULT_PORT = 8443;
     private static final int MAX_PORT = 65_535;
 
-    private Optional<Webhook> webhook = Optional.empty();
+    private volatile Optional<Webhook> webhook = Optional.empty();
 
     void start(
             @Observes StartupEvent started,
@@ -59,6 +59,10 @@ final class WebhookStarter {
             HealthCheck check = () -> readiness(running.health());
             HealthRegistries.getRegistry(HealthType.READINESS).register("webhook", check);
         }
+    }
+
+    Webhook.Health health() {
+        return webhook.map(Webhook::health).orElse(Webhook.Health.STARTING);
     }
 
     /**

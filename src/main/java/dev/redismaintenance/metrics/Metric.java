@@ -38,6 +38,8 @@ public enum Metric {
             "1 while a ProtectedCluster has Drainable=True; else 0.", NAMESPACE, Label.PROTECTED_CLUSTER, REASON),
     CLUSTER_RESILIENT("redis_maintenance_cluster_resilient", Type.GAUGE, Unit.NONE,
             "1 while a ProtectedCluster has Resilient=True; else 0.", NAMESPACE, Label.PROTECTED_CLUSTER, REASON),
+    CLUSTER_SERVING("redis_maintenance_cluster_serving", Type.GAUGE, Unit.NONE,
+            "1 while a ProtectedCluster has Serving=True; else 0.", NAMESPACE, Label.PROTECTED_CLUSTER, REASON),
 
     // of this process, since it started
     MISSED_HANDOVERS("redis_maintenance_missed_handovers_total", Type.COUNTER, Unit.NONE,

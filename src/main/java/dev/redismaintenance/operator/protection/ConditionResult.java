@@ -18,6 +18,10 @@ record ConditionResult(ConditionStatus status, String reason, String message) {
                 .orElse(this);
     }
 
+    boolean is(ProtectionReason other) {
+        return reason.equals(other.name());
+    }
+
     static ConditionResult ofFailure(String cause) {
         return of(ProtectionReason.CheckFailed, "Cause: " + cause + ".");
     }

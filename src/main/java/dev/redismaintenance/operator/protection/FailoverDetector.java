@@ -1,5 +1,6 @@
 package dev.redismaintenance.operator.protection;
 
+import dev.redismaintenance.cluster.SlotRanges;
 import dev.redismaintenance.cluster.node.NodeRow;
 import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.operator.observe.ClusterOverview;
@@ -15,7 +16,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Detects a failover in one cluster by polling, because a failover changes nothing in Kubernetes. It asks one server
+ * Detects a failover or an outage in one cluster by polling, because neither needs to change anything in Kubernetes. It asks one server
  * for {@code CLUSTER NODES}, and compares the answer with the answer at the last check. The class is thread-safe.
  */
 final class FailoverDetector {
@@ -26,7 +27,15 @@ final class FailoverDetector {
      */
     private static final Duration INTERVAL = Duration.ofSeconds(10);
 
-    private record Roles(Endpoint server, Set<List<Object>> nodes) {}
+    /** @param whole whether each slot has an owner with which the server is in contact */
+    private record Roles(Endpoint server, Set<List<Object>> nodes, boolean whole) {
+        static Roles of(Endpoint server, List<NodeRow> rows) {
+            SlotRanges served = SlotRanges.union(rows.stream()
+                    .filter(row -> !row.failing() && (row.myself() || row.linkUp()))
+                    .map(NodeRow::slots));
+            return new Roles(server, roles(rows), served.count() == SlotRanges.ALL);
+        }
+    }
 
     private final Servers servers;
     private Optional<Roles> known = Optional.empty();
@@ -43,11 +52,16 @@ final class FailoverDetector {
     synchronized void compareWith(ClusterOverview.Seen seen) {
         checked = true;
         known = seen.view().all().stream()
-                .filter(node -> node.reachable() && !node.isolated() && !node.failing())
-                .min(Comparator.comparing(Member::voter))
-                .map(node -> new Roles(
+                .filter(node -> node.reachable() && !node.isolated())
+                .min(Comparator.comparing(Member::failing).thenComparing(Member::voter))
+                .map(node -> Roles.of(
                         seen.endpoints().get(node.id()),
-                        roles(node.report().orElseThrow().rows())));
+                        node.report().orElseThrow().rows()));
+    }
+
+    /** Returns whether the server's last answer left slots without a working owner, or the server did not answer. */
+    synchronized boolean suggestsOutage() {
+        return checked && known.filter(Roles::whole).isEmpty();
     }
 
     /** Returns whether a poll is due. If the result is true, the caller must call {@link #hasChanged}. */
@@ -68,7 +82,7 @@ final class FailoverDetector {
         Optional<Roles> before = known();
         Optional<Roles> after = before;
         try {
-            after = before.map(roles -> new Roles(roles.server(), ask(roles.server())));
+            after = before.map(roles -> Roles.of(roles.server(), ask(roles.server())));
         } finally {
             replace(before, after);
         }
@@ -76,14 +90,14 @@ final class FailoverDetector {
     }
 
     /**
-     * Returns the roles that the server lists. The set is empty if the server does not answer, so that an outage
+     * Returns the nodes that the server lists. The list is empty if the server does not answer, so that an outage
      * triggers a new check of the cluster just as a failover does.
      */
-    private Set<List<Object>> ask(Endpoint server) {
+    private List<NodeRow> ask(Endpoint server) {
         try {
-            return roles(servers.rows(server));
+            return servers.rows(server);
         } catch (ServerException e) {
-            return Set.of();
+            return List.of();
         }
     }
 

@@ -2,6 +2,8 @@ package dev.redismaintenance.operator.protection;
 
 import dev.redismaintenance.api.ConditionStatus;
 import dev.redismaintenance.api.ProtectedClusterStatus;
+import dev.redismaintenance.api.ProtectedClusterStatus.ClusterCondition;
+import dev.redismaintenance.api.ProtectedClusterStatus.Stalled;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.Member;
@@ -31,13 +33,14 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks whether one Redis cluster is protected, can be drained and would survive the loss of a worker, and writes the
+ * Checks whether one Redis cluster serves, is protected, can be drained and would survive the loss of a worker, and writes the
  * result to its ProtectedCluster. The check changes nothing else, so it needs no lock. Several operator pods can run it
  * at once, because a write with an outdated resourceVersion fails.
  */
@@ -56,7 +59,7 @@ public record ProtectedClusterCheck(
         /**
          * The check has found for the first time that evictions of the pods are not refused, and has not reported this
          * yet. A second check has to confirm it, because the operator pod that answered the webhook call may not have
-         * seen the new annotation yet.
+         * seen the new annotation yet. The check is also repeated soon while the webhook is starting.
          */
         IN_DOUBT
     }
@@ -65,7 +68,13 @@ public record ProtectedClusterCheck(
      * @param confirming whether this check is to confirm an earlier check that ended {@link Result#IN_DOUBT}
      * @param mayWait whether the status is recent enough for this check to be postponed
      */
-    Result run(String namespace, WorkloadGroup scheduled, boolean confirming, boolean mayWait, FailoverDetector roles)
+    Result run(
+            String namespace,
+            WorkloadGroup scheduled,
+            boolean confirming,
+            boolean mayWait,
+            FailoverDetector roles,
+            WebhookStart webhook)
             throws KubernetesException {
         if (scheduled.workloads().isEmpty()) {
             // Do not delete the ProtectedCluster while two replicas are exchanging their shards. It stores the progress
@@ -76,7 +85,12 @@ public record ProtectedClusterCheck(
             api.delete(namespace, scheduled.report().orElseThrow());
             return Result.DONE;
         }
-        if (!confirming && mayWait && isChanging(namespace, scheduled.pods())) {
+        boolean canWait = !confirming
+                && mayWait
+                && !shows(scheduled, ProtectionStatus.SERVING, last -> last.status() == ConditionStatus.False)
+                && isChanging(namespace, scheduled.pods())
+                && !hasNewsOfStall(namespace, scheduled);
+        if (canWait && !roles.suggestsOutage()) {
             return Result.POSTPONED;
         }
         ServerAnswerCache answers = new ServerAnswerCache();
@@ -88,14 +102,20 @@ public record ProtectedClusterCheck(
         if (group.workloads().isEmpty()) {
             return Result.DONE;
         }
-        ConditionResult hold = hold(namespace, group);
-        boolean reported = ProtectionStatus.find(group.status(), ProtectionStatus.PROTECTED)
-                .filter(last -> last.reason().equals(hold.reason()))
-                .isPresent();
-        if (hold.status() == ConditionStatus.False && !reported && !confirming) {
+        ConditionResult serving = ServingCheck.of(view, group.pods(), seen.problem());
+        if (canWait && serving.status() == ConditionStatus.True) {
+            return Result.POSTPONED;
+        }
+        ConditionResult probed = hold(namespace, group);
+        ConditionResult hold =
+                shows(group, ProtectionStatus.PROTECTED, probed) ? probed : webhook.explain(probed, clock.instant());
+        boolean reported = shows(group, ProtectionStatus.PROTECTED, hold);
+        boolean starting = hold.is(ProtectionReason.WebhookStarting);
+        if ((hold.status() == ConditionStatus.False && !reported && !confirming)
+                || (starting && reported && mayWait && shows(group, ProtectionStatus.SERVING, serving))) {
             return Result.IN_DOUBT;
         }
-        ProtectionStatus.Findings found = withForecasts(namespace, group, view, hold, answers);
+        ProtectionStatus.Findings found = withForecasts(namespace, group, view, hold, serving, answers);
         // Read the ProtectedClusters again, because another operator pod may have written them during this check.
         List<WorkloadGroup> all = groups(namespace);
         WorkloadGroup latest = scheduled.as(view, all);
@@ -115,7 +135,26 @@ public record ProtectedClusterCheck(
         } else if (latest.report().isPresent()) {
             api.delete(namespace, latest.report().get());
         }
-        return Result.DONE;
+        return starting ? Result.IN_DOUBT : Result.DONE;
+    }
+
+    private static boolean shows(WorkloadGroup group, String type, ConditionResult result) {
+        return shows(group, type, last -> last.reason().equals(result.reason()));
+    }
+
+    private static boolean shows(WorkloadGroup group, String type, Predicate<ClusterCondition> test) {
+        return ProtectionStatus.find(group.status(), type).filter(test).isPresent();
+    }
+
+    /** Returns whether a maintenance has stalled, or has gone on, since the last status. This method reads only caches. */
+    boolean hasNewsOfStall(String namespace, WorkloadGroup group) throws KubernetesException {
+        return group.status().isPresent()
+                && !stalled(namespace, group).equals(group.status().map(ProtectedClusterStatus::stalled));
+    }
+
+    private Optional<Stalled> stalled(String namespace, WorkloadGroup group) throws KubernetesException {
+        return StalledMaintenanceFinder.of(
+                MaintenanceRequest.of(kubernetes.maintenances(namespace)), group.workloads());
     }
 
     List<WorkloadGroup> groups(String namespace) {
@@ -135,7 +174,13 @@ public record ProtectedClusterCheck(
     }
 
     private ProtectionStatus.Findings withForecasts(
-            String namespace, WorkloadGroup group, ClusterView view, ConditionResult hold, ServerAnswerCache answers) {
+            String namespace,
+            WorkloadGroup group,
+            ClusterView view,
+            ConditionResult hold,
+            ConditionResult serving,
+            ServerAnswerCache answers) {
+        Optional<Stalled> stalled = Optional.empty();
         List<DrainForecast> forecasts = List.of();
         Optional<ConditionResult> unchecked;
         Optional<ManagingOperator> manager = Optional.empty();
@@ -145,6 +190,7 @@ public record ProtectedClusterCheck(
         boolean swapping = group.repair().change().isPresent();
         Optional<ProtectedClusterStatus.Repair> repair = RepairStatus.of(request, Optional.empty());
         try {
+            stalled = stalled(namespace, group);
             unchecked = inMaintenance(namespace, group.pods(), view)
                     .map(pod -> ConditionResult.of(ProtectionReason.MaintenanceRunning, "Its name is " + pod + "."));
             if (swapping || (unchecked.isEmpty() && PlacementRepairSearch.isNeeded(view))) {
@@ -171,7 +217,7 @@ public record ProtectedClusterCheck(
             unchecked = Optional.of(ConditionResult.ofFailure("an error of the operator, which its log shows"));
         }
         return new ProtectionStatus.Findings(
-                group.workloads(), view, hold, forecasts, unchecked, manager, repair, swapping);
+                group.workloads(), view, hold, forecasts, unchecked, manager, repair, swapping, serving, stalled);
     }
 
     private RepairSituation forRepair(String namespace, PlacementRepairRequest request, ServerAnswerCache answers)

@@ -7,7 +7,6 @@ import dev.redismaintenance.kubernetes.PlacementRepairRequest;
 import dev.redismaintenance.kubernetes.StoredProtectedCluster;
 import dev.redismaintenance.metrics.Metric;
 import dev.redismaintenance.metrics.Sample;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -20,6 +19,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,25 +32,20 @@ import org.slf4j.event.Level;
 public final class ProtectionMonitor {
     private static final Logger LOG = LoggerFactory.getLogger(ProtectionMonitor.class);
 
-    /**
-     * For this time after its start, the operator does not report clusters as unprotected. That would be a false alarm
-     * after an installation, when the webhook is unreachable until an operator pod is ready and is an endpoint of the
-     * webhook's Service.
-     */
-    static final Duration WEBHOOK_START = Duration.ofSeconds(30);
-
     private static final Map<String, Metric> METRICS = Map.of(
             ProtectionStatus.PROTECTED,
             Metric.CLUSTER_PROTECTED,
             ProtectionStatus.DRAINABLE,
             Metric.CLUSTER_DRAINABLE,
             ProtectionStatus.RESILIENT,
-            Metric.CLUSTER_RESILIENT);
+            Metric.CLUSTER_RESILIENT,
+            ProtectionStatus.SERVING,
+            Metric.CLUSTER_SERVING);
 
     private final ProtectedClusterCheck check;
     private final Executor executor;
     private final Consumer<List<Sample>> metrics;
-    private final Instant reachableFrom;
+    private final WebhookStart webhook;
     private final BiConsumer<String, List<PodFacts>> repairs;
     private final Map<Key, FailoverDetector> roles = new HashMap<>();
 
@@ -71,23 +66,25 @@ public final class ProtectionMonitor {
      * @param executor runs the checks in parallel, so that a server that does not answer delays no other cluster
      * @param repairs receives a namespace and pods, and asks the reconciler to spread their primaries and replicas over
      *     the workers if necessary
+     * @param whyNotReady says in a sentence why this operator pod fails its readiness probe
      */
     public ProtectionMonitor(
             ProtectedClusterCheck check,
             Executor executor,
             Consumer<List<Sample>> metrics,
-            BiConsumer<String, List<PodFacts>> repairs) {
+            BiConsumer<String, List<PodFacts>> repairs,
+            Supplier<Optional<String>> whyNotReady) {
         this.check = check;
         this.repairs = repairs;
         this.executor = executor;
         this.metrics = metrics;
-        this.reachableFrom =
-                check.clock().instant().plus(check.settings().webhook().isPresent() ? WEBHOOK_START : Duration.ZERO);
+        this.webhook = new WebhookStart(whyNotReady, check.clock().instant());
     }
 
     /** Starts the checks that are due. It reads only caches itself. */
     public void tick() {
         Instant now = check.clock().instant();
+        webhook.observe(now);
         Set<Key> present = new HashSet<>();
         List<Sample> samples = new ArrayList<>();
         for (String namespace : check.api().namespaces()) {
@@ -121,10 +118,20 @@ public final class ProtectionMonitor {
             executor.execute(() -> run(key, schedule, monitor));
         } else if (!group.workloads().isEmpty() && monitor.starts(now)) {
             executor.execute(() -> {
-                if (monitor.hasChanged()) {
+                if (monitor.hasChanged() || hasNewsOfStall(key, group)) {
                     schedule.changed(check.clock().instant());
                 }
             });
+        }
+    }
+
+    private boolean hasNewsOfStall(Key key, WorkloadGroup group) {
+        try {
+            return check.hasNewsOfStall(key.namespace(), group);
+        } catch (KubernetesException e) {
+            // The next regular check meets the same failure, and shows it as CheckFailed.
+            LOG.debug("the maintenances of {} cannot be read: {}", key.namespace(), e.getMessage());
+            return false;
         }
     }
 
@@ -137,16 +144,15 @@ public final class ProtectionMonitor {
             Optional<WorkloadGroup> group = check.groups(key.namespace()).stream()
                     .filter(one -> one.key().equals(key.group()))
                     .findFirst();
-            boolean confirming =
-                    schedule.isInDoubt() && !check.clock().instant().isBefore(reachableFrom);
             ProtectedClusterCheck.Result result = group.isEmpty()
                     ? ProtectedClusterCheck.Result.DONE
                     : check.run(
                             key.namespace(),
                             group.get(),
-                            confirming,
+                            schedule.isInDoubt(),
                             CheckSchedule.isRecent(group.get(), check.clock().instant()),
-                            monitor);
+                            monitor,
+                            webhook);
             schedule.ended(result, check.clock().instant());
         } catch (KubernetesException e) {
             boolean first = schedule.failed(check.clock().instant());

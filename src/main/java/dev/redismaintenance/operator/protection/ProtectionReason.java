@@ -49,6 +49,14 @@ public enum ProtectionReason {
             "The API server cannot reach the webhook.",
             "Open the webhook's port from the control plane to the operator's pods, and check that its Service has endpoints. "
                     + "If the control plane has no route to pod addresses, set hostNetwork=true in the operator's chart."),
+    WebhookStarting(
+            ConditionStatus.Unknown,
+            "The operator has just started, and the API server does not call its webhook yet.",
+            ""),
+    WebhookNotReady(
+            ConditionStatus.False,
+            "The API server cannot call the webhook, because the operator's pod does not become ready.",
+            "The operator's log has the details."),
     OutsideWebhookSelectors(
             ConditionStatus.False,
             "The webhook does not select the namespace.",
@@ -80,6 +88,10 @@ public enum ProtectionReason {
     AllWorkersDrainable(ConditionStatus.True, "Each worker of the cluster could be drained now, one at a time.", ""),
     MaintenanceRunning(
             ConditionStatus.Unknown, "A pod is in maintenance, so the workers are checked when that has ended.", ""),
+    MaintenanceStalled(
+            ConditionStatus.False,
+            "A maintenance of the cluster needs a person.",
+            "The field status.stalled names the NodeMaintenance, whose status has the next step."),
 
     // Resilient
     SurvivesWorker(
@@ -100,16 +112,31 @@ public enum ProtectionReason {
     CopyMissing(
             ConditionStatus.False,
             "A primary is down, or a replica that the cluster needs is down, out of sync or may not be promoted.",
-            "Wait if it is copying. Otherwise its log says why."),
+            "Do what the message says for that node."),
     RepairRunning(
             ConditionStatus.Unknown,
             "The operator is changing the replicas of shards. The field status.repair has the steps.",
             ""),
     ClusterUnread(
-            ConditionStatus.Unknown, "No server of a cluster with slots has answered.", "See the condition Drainable.");
+            ConditionStatus.Unknown, "No server of a cluster with slots has answered.", "See the condition Drainable."),
+
+    // Serving. Drainable and Resilient repeat the reason of an outage.
+    AllSlotsServed(ConditionStatus.True, "Each slot has a primary that serves it.", ""),
+    ClusterDown(ConditionStatus.False, "The cluster answers CLUSTERDOWN.", Fix.OF_OUTAGE),
+    SlotsUnserved(ConditionStatus.False, "Some slots have no primary that serves them.", Fix.OF_OUTAGE),
+    AllServersDown(
+            ConditionStatus.False,
+            "No pod of the cluster is ready, and no server answers.",
+            "Unless the pods are just starting, kubectl describe pod and their logs say why."),
+    NoSlotsAssigned(
+            ConditionStatus.False,
+            "Servers run, but none that answers knows a primary with slots.",
+            "Create the cluster. If it existed before, these servers have lost their files: start the others, or restore a backup."),
+    NoPods(ConditionStatus.False, "The cluster has no pod.", "Scale it up, or set its annotation to false.");
 
     /** Holds shared texts, because the arguments of enum constants cannot refer to static fields of the same enum. */
     private static final class Fix {
+        static final String OF_OUTAGE = "Bring back the primaries that the message of the condition Serving names.";
         static final String OF_PLACEMENT =
                 "Set the annotation redis-maintenance.dev/placement=repair, or run the commands in the message.";
     }

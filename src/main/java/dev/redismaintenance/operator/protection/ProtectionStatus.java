@@ -3,6 +3,7 @@ package dev.redismaintenance.operator.protection;
 import dev.redismaintenance.api.ConditionStatus;
 import dev.redismaintenance.api.ProtectedClusterStatus;
 import dev.redismaintenance.api.ProtectedClusterStatus.ClusterCondition;
+import dev.redismaintenance.api.ProtectedClusterStatus.Stalled;
 import dev.redismaintenance.api.ProtectedClusterStatus.Worker;
 import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.node.ReplicaLink;
@@ -39,6 +40,7 @@ record ProtectionStatus(Optional<ProtectedClusterStatus> before, Instant now) {
     static final String PROTECTED = "Protected";
     static final String DRAINABLE = "Drainable";
     static final String RESILIENT = "Resilient";
+    static final String SERVING = "Serving";
     static final int MOST_WORKERS = 10;
 
     /**
@@ -60,6 +62,7 @@ record ProtectionStatus(Optional<ProtectedClusterStatus> before, Instant now) {
      * @param manager the Redis operator that manages the cluster. It is looked up only if it affects the result
      * @param swapping whether the placement repair has moved a replica to another shard and has not finished that
      *     change
+     * @param serving whether the cluster serves all its slots
      */
     record Findings(
             List<OptedInWorkload> workloads,
@@ -69,7 +72,9 @@ record ProtectionStatus(Optional<ProtectedClusterStatus> before, Instant now) {
             Optional<ConditionResult> unchecked,
             Optional<ManagingOperator> manager,
             Optional<ProtectedClusterStatus.Repair> repair,
-            boolean swapping) {
+            boolean swapping,
+            ConditionResult serving,
+            Optional<Stalled> stalled) {
 
         /**
          * Returns whether a server is loading data or synchronizing. This needs no person's help, however long it
@@ -93,6 +98,12 @@ record ProtectionStatus(Optional<ProtectedClusterStatus> before, Instant now) {
                     && view.all().size() == pods().size()
                     && view.all().stream()
                             .allMatch(m -> m.available() && m.inSync() && (m.goodVoter() || m.role() == Role.REPLICA));
+        }
+
+        boolean isInMaintenance() {
+            return unchecked
+                    .filter(why -> why.is(ProtectionReason.MaintenanceRunning))
+                    .isPresent();
         }
 
         boolean isNoCluster() {
@@ -122,27 +133,70 @@ record ProtectionStatus(Optional<ProtectedClusterStatus> before, Instant now) {
                 .sorted(Comparator.comparing(DrainForecast::outcome).thenComparing(DrainForecast::worker))
                 .map(forecast -> worker(forecast, found))
                 .toList();
+        ConditionResult serving = serving(found);
         List<ClusterCondition> conditions = List.of(
                 condition(PROTECTED, protection(found)),
-                condition(DRAINABLE, found.unchecked().orElseGet(() -> drainable(workers, found))),
-                condition(RESILIENT, resilient(found)));
+                condition(DRAINABLE, drainable(workers, found, serving)),
+                condition(
+                        RESILIENT,
+                        serving.status() == ConditionStatus.False ? duringOutage(serving) : resilient(found)),
+                condition(SERVING, serving));
         return new ProtectedClusterStatus(
                 found.view().blind() ? null : (int) found.view().voters().count(),
                 found.pods().size(),
-                conditions.stream()
-                        .filter(ProtectionStatus::needsAttention)
-                        .min(Comparator.comparing((ClusterCondition condition) ->
-                                        condition.type().equals(RESILIENT))
-                                .thenComparing(condition -> condition.status() != ConditionStatus.False))
-                        .map(ClusterCondition::reason)
-                        .orElse(null),
+                worst(conditions, serving, found.stalled()).orElse(null),
                 TimeText.of(now),
                 conditions,
                 found.workloads().stream().map(OptedInWorkload::record).toList(),
                 workers.stream().limit(MOST_WORKERS).toList(),
                 workers.size() > MOST_WORKERS ? workers.size() - MOST_WORKERS : null,
                 spares(found.view()),
-                found.repair().orElse(null));
+                found.repair().orElse(null),
+                found.stalled().orElse(null));
+    }
+
+    /** An outage comes first, then a stalled maintenance, then a condition that is False, and then one that is Unknown. */
+    private static Optional<String> worst(
+            List<ClusterCondition> conditions, ConditionResult serving, Optional<Stalled> stalled) {
+        if (serving.status() == ConditionStatus.False) {
+            return Optional.of(serving.reason());
+        }
+        List<ConditionStatus> order = List.of(ConditionStatus.False, ConditionStatus.Unknown, ConditionStatus.True);
+        return stalled.map(any -> ProtectionReason.MaintenanceStalled.name())
+                .or(() -> conditions.stream()
+                        .filter(ProtectionStatus::needsAttention)
+                        .min(Comparator.comparingInt(condition -> order.indexOf(condition.status())))
+                        .map(ClusterCondition::reason));
+    }
+
+    private static ConditionResult serving(Findings found) {
+        ConditionResult seen = found.serving();
+        if (seen.status() == ConditionStatus.Unknown && found.isNoCluster()) {
+            return ConditionResult.of(ProtectionReason.NotACluster);
+        }
+        return found.stalled()
+                .filter(any -> seen.status() == ConditionStatus.False)
+                .map(stalled -> new ConditionResult(seen.status(), seen.reason(), seen.message() + " " + text(stalled)))
+                .orElse(seen);
+    }
+
+    private static String text(Stalled stalled) {
+        return "The NodeMaintenance " + stalled.maintenance() + " has stalled with " + stalled.reason()
+                + ", and its status has the next step.";
+    }
+
+    private static ConditionResult duringOutage(ConditionResult serving) {
+        return new ConditionResult(
+                ConditionStatus.False,
+                serving.reason(),
+                "The cluster does not serve all its slots. The condition Serving has the cause and the next step.");
+    }
+
+    /** Returns the result for a cluster that is not judged because of its maintenance, if that maintenance has stalled. */
+    private static Optional<ConditionResult> duringStall(Findings found, ConditionStatus status) {
+        return found.stalled()
+                .filter(any -> found.isInMaintenance())
+                .map(stalled -> new ConditionResult(status, ProtectionReason.MaintenanceStalled.name(), text(stalled)));
     }
 
     /**
@@ -163,10 +217,9 @@ record ProtectionStatus(Optional<ProtectedClusterStatus> before, Instant now) {
      * lasts. For example, the roles in a newly formed cluster are not final yet.
      */
     private ConditionResult resilient(Findings found) {
-        if (found.unchecked()
-                .filter(why -> why.reason().equals(ProtectionReason.MaintenanceRunning.name()))
-                .isPresent()) {
-            return found.unchecked().get();
+        if (found.isInMaintenance()) {
+            return duringStall(found, ConditionStatus.Unknown)
+                    .orElse(found.unchecked().orElseThrow());
         }
         if (found.swapping()) {
             return ConditionResult.of(ProtectionReason.RepairRunning);
@@ -179,7 +232,7 @@ record ProtectionStatus(Optional<ProtectedClusterStatus> before, Instant now) {
         boolean mayPass = now.reason().equals(ProtectionReason.CopyMissing.name())
                 || !found.view().agreed()
                 || !spares(found.view()).isEmpty();
-        boolean passes = mayPass && (found.isCopying() || !lasts(RESILIENT, now.reason(), found));
+        boolean passes = mayPass && (found.isCopying() || !lasts(lastResilience(), now.reason(), found));
         return passes && now.status() == ConditionStatus.False
                 ? new ConditionResult(ConditionStatus.Unknown, now.reason(), now.message())
                 : now;
@@ -191,8 +244,7 @@ record ProtectionStatus(Optional<ProtectedClusterStatus> before, Instant now) {
      * since. During a series of drains, each check can meet the same brief problem on another server (measured with 30
      * pods).
      */
-    private boolean lasts(String type, String reason, Findings found) {
-        Optional<ClusterCondition> last = find(before, type);
+    private boolean lasts(Optional<ConditionResult> last, String reason, Findings found) {
         if (last.isEmpty()) {
             return false;
         }
@@ -202,6 +254,25 @@ record ProtectionStatus(Optional<ProtectedClusterStatus> before, Instant now) {
                 .anyMatch(then::isBefore);
         return last.get().status() == ConditionStatus.False
                 || (last.get().reason().equals(reason) && !restarted && !now.isBefore(then.plus(PASSING_WAIT)));
+    }
+
+    /** An outage has made the condition False without a look at the copies, so it does not count as an earlier finding. */
+    private Optional<ConditionResult> lastResilience() {
+        return find(before, RESILIENT)
+                .filter(last -> !ServingCheck.isOutage(last.reason()))
+                .map(last -> new ConditionResult(last.status(), last.reason(), last.message()));
+    }
+
+    /** Reads the workers, because the condition Drainable may have shown an outage in place of their forecasts. */
+    private Optional<ConditionResult> lastHold() {
+        return before.flatMap(status -> worstHeld(status.workers()))
+                .map(last -> new ConditionResult(last.drainable(), last.reason(), last.message()));
+    }
+
+    private static Optional<Worker> worstHeld(List<Worker> workers) {
+        return workers.stream()
+                .filter(worker -> worker.drainable() != ConditionStatus.True)
+                .min(Comparator.comparing(worker -> worker.drainable() != ConditionStatus.False));
     }
 
     static boolean needsAttention(ClusterCondition condition) {
@@ -251,12 +322,30 @@ record ProtectionStatus(Optional<ProtectedClusterStatus> before, Instant now) {
                 : found.hold();
     }
 
-    private static ConditionResult drainable(List<Worker> workers, Findings found) {
-        List<Worker> held = workers.stream()
+    /**
+     * Judges the condition Drainable. The operator lets a pod go that has nothing left to hand over, so the forecasts alone
+     * would call a broken cluster drainable. The condition is therefore True only for a cluster that is seen to serve.
+     */
+    private static ConditionResult drainable(List<Worker> workers, Findings found, ConditionResult serving) {
+        ConditionResult own = duringStall(found, ConditionStatus.False)
+                .or(found::unchecked)
+                .orElseGet(() -> forecast(workers, found));
+        if (own.status() != ConditionStatus.False && serving.status() == ConditionStatus.False) {
+            return duringOutage(serving);
+        }
+        return own.status() == ConditionStatus.True && serving.is(ProtectionReason.ClusterUnread)
+                ? new ConditionResult(
+                        ConditionStatus.Unknown,
+                        serving.reason(),
+                        ProtectionReason.ClusterUnread.sentence() + " Check that the operator can reach the pods.")
+                : own;
+    }
+
+    private static ConditionResult forecast(List<Worker> workers, Findings found) {
+        long held = workers.stream()
                 .filter(worker -> worker.drainable() != ConditionStatus.True)
-                .toList();
-        Optional<Worker> worst =
-                held.stream().min(Comparator.comparing(worker -> worker.drainable() != ConditionStatus.False));
+                .count();
+        Optional<Worker> worst = worstHeld(workers);
         if (worst.isEmpty()) {
             Stream<String> costs = Stream.of("The field status.workers names those whose drain copies data.")
                     .filter(text -> !workers.isEmpty());
@@ -270,7 +359,7 @@ record ProtectionStatus(Optional<ProtectedClusterStatus> before, Instant now) {
                             .flatMap(texts -> texts)
                             .toArray(String[]::new));
         }
-        String others = held.size() > 1 ? " and " + Plural.of(held.size() - 1L, "other worker") : "";
+        String others = held > 1 ? " and " + Plural.of(held - 1, "other worker") : "";
         Worker first = worst.get();
         return new ConditionResult(
                 first.drainable(),
@@ -302,7 +391,7 @@ record ProtectionStatus(Optional<ProtectedClusterStatus> before, Instant now) {
         }
         boolean open = NEVER_CERTAIN.contains(forecast.reason()) || found.isCopying();
         boolean certain = forecast.reason() == Reason.GateRefused && found.isAtRest();
-        return certain || (!open && lasts(DRAINABLE, forecast.reason().name(), found))
+        return certain || (!open && lasts(lastHold(), forecast.reason().name(), found))
                 ? ConditionStatus.False
                 : ConditionStatus.Unknown;
     }
@@ -365,7 +454,7 @@ record ProtectionStatus(Optional<ProtectedClusterStatus> before, Instant now) {
             boolean known = last.filter(old ->
                             old.status() == condition.status() && old.reason().equals(condition.reason()))
                     .isPresent();
-            if (!known && needsAttention(condition) && condition.status() != ConditionStatus.Unknown) {
+            if (!known && deservesWarning(condition, last)) {
                 String occasion = before.map(ProtectedClusterStatus::checkedAt).orElse("");
                 warnings.add(eventReason(condition).event(condition.reason() + ": " + condition.message(), occasion));
             }
@@ -374,7 +463,28 @@ record ProtectionStatus(Optional<ProtectedClusterStatus> before, Instant now) {
         return warnings;
     }
 
+    /**
+     * An outage gives one event, although three conditions show it. A cluster that is still being installed gives none. Nor
+     * does a stalled maintenance, which has its own event.
+     */
+    private static boolean deservesWarning(ClusterCondition condition, Optional<ClusterCondition> last) {
+        if (condition.type().equals(SERVING)) {
+            ConditionStatus was = last.map(ClusterCondition::status).orElse(ConditionStatus.Unknown);
+            return condition.status() == ConditionStatus.False
+                    && was != ConditionStatus.False
+                    && !condition.reason().equals(ProtectionReason.NoPods.name())
+                    && (was == ConditionStatus.True || ServingCheck.isOfFormedCluster(condition.reason()));
+        }
+        return needsAttention(condition)
+                && condition.status() != ConditionStatus.Unknown
+                && !ServingCheck.isOutage(condition.reason())
+                && !condition.reason().equals(ProtectionReason.MaintenanceStalled.name());
+    }
+
     private static EventReason eventReason(ClusterCondition condition) {
+        if (condition.type().equals(SERVING)) {
+            return EventReason.NotServing;
+        }
         if (condition.type().equals(DRAINABLE)) {
             return EventReason.NotDrainable;
         }

@@ -20,7 +20,7 @@ public final class InformerHealth {
      * its permission, and all informers of a namespace whose pods the operator may not read. Deleting a namespace also
      * deletes the operator's Role there, and that must not stop the work in other namespaces.
      */
-    static List<InformerState> lacking(List<InformerState> states) {
+    public static List<InformerState> lacking(List<InformerState> states) {
         Set<String> lost = states.stream()
                 .filter(state -> state.resource().equals("pods") && forbidden(state))
                 .flatMap(state -> state.namespace().stream())

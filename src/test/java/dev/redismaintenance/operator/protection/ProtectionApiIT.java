@@ -242,7 +242,9 @@ class ProtectionApiIT {
                         Optional.empty(),
                         Optional.empty(),
                         Optional.empty(),
-                        false));
+                        false,
+                        ConditionResult.of(ProtectionReason.AllSlotsServed),
+                        Optional.empty()));
         api.write(namespace, old, status);
         await().atMost(PATIENCE)
                 .until(() -> api.reports(namespace).stream()

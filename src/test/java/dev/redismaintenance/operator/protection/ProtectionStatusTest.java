@@ -39,7 +39,9 @@ class ProtectionStatusTest {
                         Optional.empty(),
                         Optional.empty(),
                         Optional.empty(),
-                        false));
+                        false,
+                        ConditionResult.of(ProtectionReason.AllSlotsServed),
+                        Optional.empty()));
     }
 
     private static String refusalAfter(String first, String second) {

@@ -76,7 +76,7 @@ class ProtectedClustersTest {
         namespace.seconds(2);
         assertEquals(Set.of("cache"), reports.names());
         assertEquals(
-                List.of("cache", "cache", "cache"),
+                List.of("cache", "cache", "cache", "cache"),
                 reports.samples.stream()
                         .map(sample -> sample.series().labels().get(1))
                         .toList());
@@ -197,6 +197,43 @@ class ProtectedClustersTest {
         reports.answer = DryRunEvictionResult.Answer.HELD_BY_WEBHOOK;
         await(5, PROTECTED, "True HeldByWebhook");
         assertEquals(List.of(), warnings());
+    }
+
+    @Test
+    void a_slow_start_of_the_operator_gives_no_warning() {
+        start(true, SAMPLE);
+        reports.whyNotReady = Optional.of("The webhook is starting.");
+        reports.answer = DryRunEvictionResult.Answer.NOT_HELD;
+        namespace.seconds(90);
+        assertEquals("Unknown WebhookStarting", reports.verdict("cache", PROTECTED));
+
+        reports.whyNotReady = Optional.empty();
+        namespace.seconds(20);
+        reports.answer = DryRunEvictionResult.Answer.HELD_BY_WEBHOOK;
+
+        await(5, PROTECTED, "True HeldByWebhook");
+        assertEquals(List.of(), warnings());
+    }
+
+    @Test
+    void a_webhook_that_stays_unreachable_warns_half_a_minute_after_its_pod_is_ready() {
+        start(true, SAMPLE);
+        reports.answer = DryRunEvictionResult.Answer.WEBHOOK_FAILED;
+
+        await(40, PROTECTED, "False WebhookUnreachable");
+        assertEquals(List.of("NotProtected WebhookUnreachable"), warnings());
+    }
+
+    @Test
+    void an_operator_pod_that_never_becomes_ready_warns_with_its_own_cause() {
+        start(true, SAMPLE);
+        reports.whyNotReady = Optional.of("The Secret does not exist.");
+        reports.answer = DryRunEvictionResult.Answer.NOT_HELD;
+
+        await(200, PROTECTED, "False WebhookNotReady");
+        String message = reports.condition("cache", PROTECTED).message();
+        assertTrue(message.contains("The Secret does not exist.") && !message.contains("hostNetwork"), message);
+        assertEquals(List.of("NotProtected WebhookNotReady"), warnings());
     }
 
     @Test

@@ -87,7 +87,8 @@ public final class OperatorProcess {
                 new ProtectedClusterCheck(api, reports, loop.preview(), settings, clock),
                 Runnable::run,
                 latest -> reports.samples = latest,
-                (in, pods) -> {});
+                (in, pods) -> {},
+                () -> reports.whyNotReady);
         failClosed = new FailClosedWorkloadFinder(FailClosedMode.Held, cache, api, new AllOptedIn(namespace));
         StopRequestRecorder requests = new StopRequestRecorder(
                 api, worker -> WorkerDrainState.leaving(namespace.workers()).contains(worker), Runnable::run, clock);

@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
@@ -48,7 +49,9 @@ public final class ProtectionReports implements ProtectedClusterApi {
     public DryRunEvictionResult.Answer answer = DryRunEvictionResult.Answer.HELD_BY_WEBHOOK;
     public WebhookScope scope = WebhookScope.SELECTED;
     public List<Sample> samples = List.of();
+    public Optional<String> whyNotReady = Optional.empty();
     public boolean onlyNamespaceAnnotated;
+    public Consumer<ProtectedClusterStatus> afterWrite = status -> {};
     public int writes;
     public boolean stopped;
 
@@ -91,8 +94,8 @@ public final class ProtectionReports implements ProtectedClusterApi {
                         .filter(on -> webhook));
         ProtectedClusterCheck check = new ProtectedClusterCheck(
                 namespace.kubernetes, this, namespace.operator().preview(), settings, namespace.world.clock());
-        ProtectionMonitor monitor =
-                new ProtectionMonitor(check, Runnable::run, latest -> samples = latest, (in, pods) -> {});
+        ProtectionMonitor monitor = new ProtectionMonitor(
+                check, Runnable::run, latest -> samples = latest, (in, pods) -> {}, () -> whyNotReady);
         namespace.start(() -> {
             monitor.tick();
             return stopped;
@@ -188,6 +191,7 @@ public final class ProtectionReports implements ProtectedClusterApi {
                         report.name(), String.valueOf(++writes), Optional.of(status), report.repair()))) {
             throw KubernetesException.ofConflict("the report has changed", null);
         }
+        afterWrite.accept(status);
     }
 
     @Override
