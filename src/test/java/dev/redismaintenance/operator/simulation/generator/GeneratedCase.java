@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
@@ -73,7 +74,9 @@ public final class GeneratedCase {
     private final WebhookAnswerLog refusals;
     private final Administrator administrator;
     private final VerdictIsTrue verdicts;
-    private final List<Oracle> oracles;
+    private final OutageIsShown outages;
+    private List<Oracle> oracles;
+    private Optional<ProtectionReports> reports = Optional.empty();
     private final Map<String, List<String>> nodeIds = new HashMap<>();
 
     private final Set<String> evictedByOperator = new HashSet<>();
@@ -113,6 +116,7 @@ public final class GeneratedCase {
         refusals = new WebhookAnswerLog(run);
         administrator = new Administrator(run, refusals);
         verdicts = new VerdictIsTrue(run);
+        outages = new OutageIsShown(run);
         oracles = withOperator
                 ? List.of(
                         new Invariants(run),
@@ -123,6 +127,7 @@ public final class GeneratedCase {
                         new StatusIsTrue(run),
                         new MessagesAreClear(run, refusals),
                         verdicts,
+                        outages,
                         repairs,
                         deleted,
                         administrator)
@@ -148,12 +153,25 @@ public final class GeneratedCase {
             control.comparedAfter = ours.run.secondsOfEvents();
             control.play(() -> control.run.secondsOfEvents() >= granted);
             ours.compareWith(control, ended);
+            if (ended) {
+                ours.followAdvice();
+            }
         } catch (AssertionError | RuntimeException e) {
             ours.run.findings.violated(
                     Rule.INVARIANTS,
                     e + " at " + Stream.of(e.getStackTrace()).limit(6).toList());
         }
         return ours.run.findings;
+    }
+
+    /** It comes last, because the control has no verdict, and so cannot follow the same advice. */
+    private void followAdvice() {
+        ProtectionReports all = reports.orElseThrow();
+        if (placements.isEmpty()) {
+            all.inEachProcess();
+        }
+        oracles = List.of(outages);
+        run.withShards().forEach(cluster -> new AdviceFollower(run, cluster, all, this::second).follow());
     }
 
     private void stops(String pod) {
@@ -191,9 +209,13 @@ public final class GeneratedCase {
     private boolean play(Activity granted) {
         seconds(SETTLED);
         if (run.withOperator) {
-            ProtectionReports reports = verdicts.takeVerdicts();
+            ProtectionReports all = new ProtectionReports(run.namespace);
+            reports = Optional.of(all);
+            outages.watch(all);
+            verdicts.takeVerdicts(all);
             if (!placements.isEmpty()) {
-                repairs.annotate(reports, placements);
+                repairs.annotate(all, placements);
+                outages.expectUpdates();
             }
         }
         seconds(restBeforeEvents);

@@ -1,18 +1,14 @@
 package dev.redismaintenance.operator.simulation.generator;
 
 import dev.redismaintenance.api.ProtectedClusterStatus;
-import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.memory.Call;
 import dev.redismaintenance.operator.simulation.world.InMemoryKubernetes;
 import dev.redismaintenance.operator.simulation.world.ProtectionReports;
 import dev.redismaintenance.snapshot.RepairRecordText;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
-import java.util.stream.Stream;
 
 /**
  * Checks that the operator does no harm when it spreads primaries and replicas over the workers. When the operator
@@ -81,7 +77,7 @@ final class RepairIsSafe implements Oracle {
     private void failsOver(TrueCluster cluster, String pod) {
         run.findings.reach(CoverageGoal.REPAIR_FAILS_OVER, true);
         cluster.primaryFor(pod).ifPresent(primary -> cluster.chosenPrimaries.remove(cluster.servedBy(primary)));
-        if (isResilient(cluster)) {
+        if (cluster.isResilient()) {
             violated("a failover to " + pod + " in a resilient cluster");
         }
     }
@@ -90,14 +86,14 @@ final class RepairIsSafe implements Oracle {
         run.findings.reach(CoverageGoal.REPAIR_COPIES, true);
         int shard = cluster.servedBy(primary);
         boolean endsSwap = withoutReplica.remove(cluster.name, shard);
-        if (!endsSwap && isResilient(cluster)) {
+        if (!endsSwap && cluster.isResilient()) {
             violated(pod + " is moved in a resilient cluster");
         }
         Optional<String> former = cluster.primaryFor(pod);
         List<String> staying = cluster.isCopy(pod) ? cluster.otherCopies(pod) : List.of();
         if (cluster.isCopy(pod)
-                && places(cluster.otherCopies(pod), pod) > 1
-                && places(staying, staying.stream().findFirst().orElse(pod)) < 2) {
+                && cluster.places(cluster.otherCopies(pod), pod) > 1
+                && cluster.places(staying, staying.stream().findFirst().orElse(pod)) < 2) {
             violated(pod + " leaves a safe shard with only " + staying);
         }
         if (!endsSwap && cluster.pods().stream().anyMatch(other -> !other.equals(pod) && isCopying(cluster, other))) {
@@ -110,34 +106,6 @@ final class RepairIsSafe implements Oracle {
 
     private static boolean isCopying(TrueCluster cluster, String pod) {
         return cluster.servers.up(pod) && cluster.primaryFor(pod).isPresent() && !cluster.isCopy(pod);
-    }
-
-    /** Returns on how many workers the given pods run. If the cluster spans three zones, it counts zones instead. */
-    private long places(List<String> pods, String further) {
-        TrueCluster cluster = run.clusterOf(further);
-        return Stream.concat(pods.stream(), Stream.of(further))
-                .map(pod -> place(cluster, pod))
-                .distinct()
-                .count();
-    }
-
-    private String place(TrueCluster cluster, String pod) {
-        Function<String, Optional<String>> zone =
-                name -> run.namespace.pods.find(name).flatMap(PodFacts::zone);
-        long zones = cluster.pods().stream()
-                .filter(cluster.servers::isMember)
-                .flatMap(name -> zone.apply(name).stream())
-                .distinct()
-                .count();
-        return zone.apply(pod).filter(any -> zones > 2).orElse(run.namespace.pods.machineOf(pod));
-    }
-
-    private boolean isResilient(TrueCluster cluster) {
-        List<String> primaries =
-                cluster.pods().stream().filter(cluster::ownsSlots).toList();
-        List<String> places = primaries.stream().map(pod -> place(cluster, pod)).toList();
-        return places.stream().allMatch(place -> 2 * Collections.frequency(places, place) < places.size())
-                && primaries.stream().allMatch(primary -> places(cluster.otherCopies(primary), primary) > 1);
     }
 
     @Override

@@ -31,6 +31,10 @@ public enum Rule {
     STATUS_IS_TRUE,
     /** The condition {@code Drainable} of a ProtectedCluster correctly predicts whether a drain finishes. */
     VERDICT_IS_TRUE,
+    /** A cluster that does not serve has no condition {@code Drainable}, {@code Resilient} or {@code Serving} that is True. */
+    OUTAGE_IS_SHOWN,
+    /** A person who follows the advice of the condition {@code Resilient} gets a cluster that is resilient. */
+    ADVICE_WORKS,
     /**
      * The operator moves primaries and replicas only as far as the annotation {@code placement} allows, and only in a
      * cluster that is at risk. It runs one full sync at a time. A shard that would survive the loss of any one worker

@@ -1,11 +1,14 @@
 package dev.redismaintenance.operator.simulation.generator;
 
+import dev.redismaintenance.api.ProtectedClusterStatus;
 import dev.redismaintenance.cluster.SlotRanges;
+import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.memory.InMemoryCluster;
 import dev.redismaintenance.operator.simulation.world.SimulatedNamespace;
 import dev.redismaintenance.operator.simulation.world.SimulatedStatefulSets;
 import dev.redismaintenance.operator.simulation.world.WatchedCluster;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -13,7 +16,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Describes a cluster as its owner has laid it out, and as its simulated servers really are. The test's checks compare
@@ -215,6 +220,46 @@ final class TrueCluster {
         return servers.primaryOf(pod)
                 .filter(primary -> lostFiles.stream().anyMatch(lost -> primary.startsWith(lost + "~")))
                 .isPresent();
+    }
+
+    /** Returns on how many workers the given pods run. If the cluster spans three zones, it counts zones instead. */
+    long places(List<String> pods, String further) {
+        return Stream.concat(pods.stream(), Stream.of(further))
+                .map(this::place)
+                .distinct()
+                .count();
+    }
+
+    String place(String pod) {
+        Function<String, Optional<String>> zone =
+                name -> namespace.pods.find(name).flatMap(PodFacts::zone);
+        long zones = pods().stream()
+                .filter(servers::isMember)
+                .flatMap(name -> zone.apply(name).stream())
+                .distinct()
+                .count();
+        return zone.apply(pod).filter(any -> zones > 2).orElse(namespace.pods.machineOf(pod));
+    }
+
+    /** Returns whether a copy of each shard and a majority of the primaries outlast any one worker or zone. */
+    boolean isResilient() {
+        List<String> primaries = pods().stream().filter(this::ownsSlots).toList();
+        List<String> places = primaries.stream().map(this::place).toList();
+        return places.stream().allMatch(place -> 2 * Collections.frequency(places, place) < places.size())
+                && primaries.stream().allMatch(primary -> places(otherCopies(primary), primary) > 1);
+    }
+
+    /** Returns whether each slot has an owner that runs. */
+    boolean servesAllSlots() {
+        return SlotRanges.union(pods().stream().filter(servers::up).map(servers::slots))
+                        .count()
+                == SlotRanges.ALL;
+    }
+
+    boolean isSubjectOf(ProtectedClusterStatus status) {
+        return status.workloads().stream()
+                .anyMatch(workload ->
+                        workload.name().equals(name) || workload.name().startsWith(name + "-"));
     }
 
     boolean hasMajority() {

@@ -32,8 +32,8 @@ final class VerdictIsTrue implements Oracle {
      * Lets the operator check all clusters once, and records which workers it predicts to be drainable. The operator's
      * check must change nothing.
      */
-    ProtectionReports takeVerdicts() {
-        ProtectionReports reports = new ProtectionReports(run.namespace).monitor(true);
+    void takeVerdicts(ProtectionReports reports) {
+        reports.monitor(true);
         for (int i = 0; i < FIRST_CHECK_WITHIN && reports.writes < run.clusters.size(); i++) {
             run.second();
         }
@@ -53,7 +53,6 @@ final class VerdictIsTrue implements Oracle {
                         worker.name(), worker, (a, b) -> a.drainable() == ConditionStatus.False ? a : b));
         run.clusters.forEach(cluster ->
                 cluster.members(TrueCluster.SPARE).forEach(pod -> withSpare.add(run.namespace.pods.machineOf(pod))));
-        return reports;
     }
 
     @Override
