@@ -36,7 +36,7 @@ import redis.clients.jedis.exceptions.JedisClusterException;
 /** Tests what kubectl prints about real servers that do not serve. No webhook runs, so the cluster is never protected. */
 class OutageVerdictIT {
     private static final String DEFINITION = "crds/protectedclusters.redis-maintenance.dev-v1.yml";
-    private static final Duration PATIENCE = Duration.ofSeconds(120);
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
 
     private final SharedTimer timer = new SharedTimer();
     private Scene scene;
@@ -50,7 +50,7 @@ class OutageVerdictIT {
         String namespace = scene.ground.namespace;
         KubernetesClient client = scene.ground.client;
         scene.stopOperator();
-        operator = new RunningOperator(scene.ground.account(), namespace, k -> k, s -> s, Scene.QUICK, false);
+        operator = RunningOperator.automatic(client, namespace, Scene.QUICK);
         kubeconfig = Files.writeString(directory.resolve("kubeconfig"), scene.ground.api.kubeconfig());
         Kubectl.shell(kubeconfig, "kubectl apply --server-side -f " + DEFINITION);
         await().atMost(PATIENCE)
@@ -69,7 +69,7 @@ class OutageVerdictIT {
         ProtectionMonitor monitor =
                 new ProtectionMonitor(check, Runnable::run, samples -> {}, (in, pods) -> {}, Optional::empty);
         timer.every(Duration.ofSeconds(1), "the check of protected clusters", monitor::tick);
-        awaitRow("cache 3 6 False True \\w+ True NoWebhookOrBudget");
+        awaitRow("cache 3 6 False True True True NoWebhookOrBudget");
     }
 
     @AfterEach
