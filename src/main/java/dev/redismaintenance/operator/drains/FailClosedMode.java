@@ -17,7 +17,7 @@ public enum FailClosedMode {
      * update.
      */
     Held,
-    /** All workloads that have opted in fail closed at all times. */
+    /** All pods that have opted in fail closed at all times. */
     Protected,
     Never;
 
@@ -26,10 +26,18 @@ public enum FailClosedMode {
      *
      * @param pods the pods that have opted in
      * @param sets the names of the StatefulSets that have opted in
+     * @param mixed the names of the StatefulSets that have a pod which has not opted in
      * @param maintained the names of all pods of the clusters that have a running maintenance. These pods may not exist
      *     at the moment
      */
-    record Namespace(String name, List<PodFacts> pods, Set<String> sets, Set<String> maintained) {}
+    record Namespace(String name, List<PodFacts> pods, Set<String> sets, Set<String> mixed, Set<String> maintained) {
+        /** Returns the pod's StatefulSet, or the pod alone if the StatefulSet would include a pod that has not opted in. */
+        FailClosedWorkload optedInWith(PodFacts pod) {
+            return pod.reach().statefulSet().filter(mixed::contains).isPresent()
+                    ? new FailClosedWorkload(name, pod.name(), false)
+                    : FailClosedWorkload.of(name, pod);
+        }
+    }
 
     /**
      * Returns the workloads of the namespace that have to fail closed.
@@ -52,7 +60,7 @@ public enum FailClosedMode {
                                         namespace.maintained().stream().anyMatch(workload::has)));
             case Protected ->
                 Stream.concat(
-                        namespace.pods().stream().map(pod -> FailClosedWorkload.of(namespace.name(), pod)),
+                        namespace.pods().stream().map(namespace::optedInWith),
                         namespace.sets().stream().map(set -> new FailClosedWorkload(namespace.name(), set, true)));
             case Never -> Stream.empty();
         };

@@ -33,7 +33,7 @@ public record FailClosedWorkloadFinder(
     @Override
     public Set<FailClosedWorkload> urgent() {
         return withHeldPods().stream()
-                .map(name -> new FailClosedMode.Namespace(name, optedIn(name), Set.of(), Set.of()))
+                .map(name -> new FailClosedMode.Namespace(name, optedIn(name), Set.of(), mixed(name), Set.of()))
                 .flatMap(namespace -> mode.select(namespace, Set.of()).stream())
                 .collect(Collectors.toSet());
     }
@@ -67,7 +67,8 @@ public record FailClosedWorkloadFinder(
         try {
             Set<String> maintained = mode == FailClosedMode.Held ? cachedMaintained(namespace, present) : Set.of();
             Set<FailClosedWorkload> next = new HashSet<>(mode.select(
-                    new FailClosedMode.Namespace(namespace, optedIn(namespace), sets, maintained), present));
+                    new FailClosedMode.Namespace(namespace, optedIn(namespace), sets, mixed(namespace), maintained),
+                    present));
             if (!next.containsAll(present)) {
                 mode.select(read(namespace, present), present).stream()
                         .filter(present::contains)
@@ -94,7 +95,7 @@ public record FailClosedWorkloadFinder(
         for (String name : snapshotNames(running)) {
             kubernetes.snapshot(namespace, name).ifPresent(snapshots::add);
         }
-        return new FailClosedMode.Namespace(namespace, pods, sets, maintained(running, snapshots));
+        return new FailClosedMode.Namespace(namespace, pods, sets, mixed(namespace), maintained(running, snapshots));
     }
 
     private Set<String> cachedMaintained(String namespace, Set<FailClosedWorkload> present) throws KubernetesException {
@@ -112,6 +113,13 @@ public record FailClosedWorkloadFinder(
         return cache.pods(namespace).stream()
                 .flatMap(pod -> cache.find(namespace, pod.name()).stream())
                 .toList();
+    }
+
+    private Set<String> mixed(String namespace) {
+        return cache.pods(namespace).stream()
+                .filter(pod -> cache.find(namespace, pod.name()).isEmpty())
+                .flatMap(pod -> pod.reach().statefulSet().stream())
+                .collect(Collectors.toSet());
     }
 
     /**
