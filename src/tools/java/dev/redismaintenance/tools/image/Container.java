@@ -40,7 +40,8 @@ public record Container(Path root, List<String> entrypoint, Map<String, String> 
     /** Mounts of its own, the image's root read-only, then its user with no right left. */
     private List<String> confined() {
         String[] ids = user.split(":");
-        List<String> command = new ArrayList<>(List.of("unshare", "--mount", "sh", "-c", "r=$1; shift; mount -t proc proc $r/proc && mount --rbind /dev $r/dev && mount -t tmpfs -o mode=1777 tmpfs $r/tmp"
+        List<String> command = new ArrayList<>(List.of("unshare", "--mount", "sh", "-c",
+                "r=$1; shift; mount -t proc proc $r/proc && mount --rbind /dev $r/dev"
                 + " && mount --rbind $r $r && mount -o remount,bind,ro $r && exec unshare --root=$r --wd=" + directory
                 + " --setgid=" + ids[1] + " --setuid=" + ids[0] + " -- \"$@\"", "sh", root.toString()));
         command.addAll(entrypoint);
@@ -68,9 +69,6 @@ public record Container(Path root, List<String> entrypoint, Map<String, String> 
         config.get("Entrypoint").forEach(word -> entrypoint.add(word.asText()));
         for (String mounted : List.of("proc", "dev")) {
             Files.createDirectories(root.resolve(mounted));
-        }
-        if (!Files.isDirectory(root.resolve("tmp"))) {
-            throw new IOException("the image has no /tmp, the one place that is written to");
         }
         return new Container(root, entrypoint, environment, config.get("User").asText(), config.get("WorkingDir").asText());
     }
