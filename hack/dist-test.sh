@@ -54,7 +54,8 @@ rendered=$("$helm" template --kube-version 1.34.0 operator "$chart")
 expect "the chart runs the image by default" "$image" "$(values image <<<"$rendered")"
 expect "the chart has one version" "$version $version" "$("$helm" show chart "$chart" | awk '/^(appV|v)ersion:/ { print $2 }' | xargs)"
 expect "the chart renders the same kinds as its source" \
-  "$("$helm" template --kube-version 1.34.0 operator helm/redis-maintenance-operator | values kind)" "$(values kind <<<"$rendered")"
+  "$("$helm" template --kube-version 1.34.0 operator helm/redis-maintenance-operator --set image.repository=any | values kind)" \
+  "$(values kind <<<"$rendered")"
 
 expect "the plugin's archive has the program and the licence" "-rwxr-xr-x kubectl-rladmin -rw-r--r-- LICENSE" \
   "$(tar -tvzf "$dist/$plugin" | awk '{ print $1, $NF }' | xargs)"

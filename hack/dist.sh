@@ -69,7 +69,7 @@ install_yaml() {
   cat >"$stage/kustomization.yaml" <<END
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
-resources: [../../k8s/overlays/cluster-webhook]
+resources: [../../k8s/overlays/cluster]
 labels: [{ pairs: { app.kubernetes.io/version: "$version" } }]
 images: [{ name: $project, newName: "$repository", newTag: "$tag" }]
 END

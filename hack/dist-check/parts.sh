@@ -34,6 +34,7 @@ end_maintenance() {
   servers_restored
 }
 
+# The operator pods of earlier versions have an emptyDir.
 drain() { typed kubectl drain "$1" --ignore-daemonsets --delete-emptydir-data --timeout=5m; }
 
 protect() { typed kubectl annotate statefulset cache -n cache redis-maintenance.dev/automatic=true --overwrite; }
@@ -90,7 +91,6 @@ manifest() {
 
 chart() {
   typed helm install "${release[@]}" "$chart" --create-namespace \
-    --set automatic.enabled=true,automatic.webhook.enabled=true \
     --set-json 'restApi.clusters=[{"name": "cache-api", "namespace": "cache", "statefulSet": "cache"}]'
   operator_runs "$version"
   maintain_workers

@@ -7,14 +7,15 @@ watchNamespaces: []
 
 nodeName:
   # Whether `spec.nodeName` may be used, for the maintenance of whole workers. The operator may then get and patch Nodes, create
-  # and delete NodeMaintenances, evict and delete pods, and read their volumes and the ResourceQuotas.
+  # and delete NodeMaintenances, evict and delete pods, and read their volumes and the ResourceQuotas. `automatic.enabled` allows it too.
   allowed: false
 
 automatic:
   # Whether maintenance begins by itself when a worker is drained, for clusters that ask for it with the annotation
   # `redis-maintenance.dev/automatic: "true"` on their StatefulSet or their pods; with the webhook and without `watchNamespaces`, also on
-  # their namespace. It includes the rights of `nodeName.allowed`.
-  enabled: false
+  # their namespace. It includes the rights of `nodeName.allowed`. `auto`: on, unless your values withhold what it needs: `nodes.list`,
+  # `statefulSets.get`, or `policies.create` in a release for all namespaces.
+  enabled: auto
   # What tells that a worker is about to go: `Cordon`, and `Removal`, which is the taint of an autoscaler or the deletion of its Node.
   triggers: [Cordon, Removal]
   # For how many seconds a cordon has to last before it starts a maintenance. With the webhook, evictions start it instead, so this
@@ -24,17 +25,18 @@ automatic:
   removalTaints: []
   webhook:
     # Whether a webhook holds evictions and rolling updates until the pod serves nothing. It needs `automatic.enabled`, and never sees
-    # `kube-system` or the operator's own namespace. A cordon alone then starts nothing.
-    enabled: false
+    # `kube-system` or the operator's own namespace. A cordon alone then starts nothing. `auto`: on with automatic maintenance, unless
+    # `watchNamespaces` has only those two namespaces.
+    enabled: auto
     # Whether the deletion of a pod, and a change that restarts it in place, waits until the cluster can do without it. If that would
     # destroy the last copy of a shard, it is refused.
     delayDeletions: true
     # For how many seconds an eviction counts that nobody repeats. After that, the cluster is restored.
     requestSeconds: 360
-    # Whose pods stay while the webhook does not answer. `Held`: those of a cluster from its first refused eviction or update, or the
-    # start of your own maintenance, until its maintenances have ended; its other StatefulSets follow once there is a snapshot.
-    # `Protected`: those of all protected clusters, always. `Never`: nobody's.
-    failClosed: Held
+    # Whose pods stay while the webhook does not answer. `Protected`: all that have opted in, always. `Held`: those of a cluster from its
+    # first refused eviction or update, or the start of your own maintenance, until its maintenances have ended; its other StatefulSets
+    # follow once there is a snapshot. `Never`: nobody's.
+    failClosed: Protected
     # What happens to all other pods while the webhook does not answer. `Ignore`: they stop without a handover. `Fail`: evictions and
     # deletions by StatefulSets fail, for all pods that the webhook sees, so narrow it with the next two values.
     failurePolicy: Ignore
@@ -78,7 +80,7 @@ operator:
   # After this time in maintenance, a node is reported as overdue.
   overdueAfter: 4h
   # Whether the operator reconnects the servers of a cluster whose pods have all restarted with new addresses.
-  healRestartedClusters: false
+  healRestartedClusters: true
   # How many snapshots that were created in advance are kept per pod, not counting those that a NodeMaintenance names. 0: all.
   snapshotsKept: 0
   # After this time, another operator pod continues the work of one that was killed.
@@ -122,8 +124,8 @@ ports:
   rest: 9443
 
 image:
-  # Image name with its registry.
-  repository: redis-maintenance-operator
+  # Image name with its registry. The chart's folder needs it, and the package of a release has it.
+  repository: ""
   # Empty: the appVersion of the chart.
   tag: ""
   # Such as `sha256:…`. Replaces the tag.

@@ -7,8 +7,6 @@ spec:
   template:
     metadata:
       labels: { app.kubernetes.io/name: redis-maintenance-operator, app.kubernetes.io/instance: redis-maintenance-operator }
-      # cluster-autoscaler otherwise keeps every Node whose pods have an emptyDir.
-      annotations: { cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: tmp }
     spec:
       serviceAccountName: redis-maintenance-operator
       automountServiceAccountToken: true
@@ -34,7 +32,7 @@ spec:
             - { name: QUARKUS_LOG_LEVEL, value: INFO }
             - { name: REDIS_MAINTENANCE_OVERRIDE_GATES, value: "false" }
             - { name: REDIS_MAINTENANCE_OVERDUE_AFTER, value: 4h }
-            - { name: REDIS_MAINTENANCE_HEAL_RESTARTED_CLUSTERS, value: "false" }
+            - { name: REDIS_MAINTENANCE_HEAL_RESTARTED_CLUSTERS, value: "true" }
             - { name: REDIS_MAINTENANCE_SNAPSHOTS_KEPT, value: "0" }
             - { name: REDIS_MAINTENANCE_LEASE_DURATION, value: 15s }
             - { name: REDIS_MAINTENANCE_RESCHEDULE_TIMEOUT, value: 10m }
@@ -65,8 +63,3 @@ spec:
           resources:
             requests: { cpu: 200m, memory: 320Mi }
             limits: { memory: 512Mi }
-          volumeMounts:
-            - { name: tmp, mountPath: /tmp }
-      volumes:
-        - name: tmp
-          emptyDir: { sizeLimit: 64Mi }

@@ -1,5 +1,5 @@
 # Take all cluster nodes of this namespace on one worker out of service, and cordon it:
-#   kubectl wait -n cache rnm/worker-2-kernel-patch --for=condition=Ready --timeout=60m && kubectl drain worker-2 --ignore-daemonsets --delete-emptydir-data
+#   kubectl wait -n cache rnm/worker-2-kernel-patch --for=condition=Ready --timeout=60m && kubectl drain worker-2 --ignore-daemonsets
 apiVersion: redis-maintenance.dev/v1alpha1
 kind: NodeMaintenance
 metadata:

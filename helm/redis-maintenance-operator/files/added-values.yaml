@@ -1,15 +1,15 @@
 # The defaults of all values that the first release did not have. helm upgrade --reuse-values replaces values.yaml by the values of the
 # installed release, so the templates take what is missing from here. UpgradeValuesTest compares this file with values.yaml.
 automatic:
-  enabled: false
+  enabled: auto
   triggers: [Cordon, Removal]
   cordonSeconds: 5
   removalTaints: []
   webhook:
-    enabled: false
+    enabled: auto
     delayDeletions: true
     requestSeconds: 360
-    failClosed: Held
+    failClosed: Protected
     failurePolicy: Ignore
     namespaceSelector: {}
     matchConditions: []

@@ -5,6 +5,37 @@ not promise an order of rendering. The values of the first release are left alon
 {{- define "rmo.defaults" -}}
 {{- include "rmo.dropNulls" .Values -}}
 {{- include "rmo.addMissing" (list .Values (.Files.Get "files/added-values.yaml" | fromYaml)) -}}
+{{- include "rmo.resolveAuto" . -}}
+{{- end -}}
+
+{{/* Replaces auto by true or false. A default must not overrule a value that the user has set, nor make such a value fail. */}}
+{{- define "rmo.resolveAuto" -}}
+{{- $automatic := .Values.automatic -}}
+{{- if eq (toString $automatic.enabled) "auto" -}}
+{{- $_ := set $automatic "enabled" (empty (include "rmo.withheld" .)) -}}
+{{- end -}}
+{{- if eq (toString $automatic.webhook.enabled) "auto" -}}
+{{- $_ := set $automatic.webhook "enabled" (and $automatic.enabled (empty (include "rmo.webhookIsBlind" .))) -}}
+{{- end -}}
+{{- end -}}
+
+{{/*
+The value that withholds something which automatic maintenance needs; empty if there is none. A release for all namespaces is the only
+one, so no other release has the policy that keeps an editor from cordoning workers through the operator.
+*/}}
+{{- define "rmo.withheld" -}}
+{{- if not .Values.nodes.list -}}
+nodes.list
+{{- else if not .Values.statefulSets.get -}}
+statefulSets.get
+{{- else if not (or .Values.policies.create .Values.watchNamespaces) -}}
+policies.create
+{{- end -}}
+{{- end -}}
+
+{{/* Whether the operator serves only namespaces that the webhook exempts; empty where not. */}}
+{{- define "rmo.webhookIsBlind" -}}
+{{- if and .Values.watchNamespaces (not (without .Values.watchNamespaces .Release.Namespace "kube-system")) }}true{{ end -}}
 {{- end -}}
 
 {{/* Helm drops a null only together with the default that it removes. With --reuse-values that default is gone, and the null stays. */}}
@@ -80,6 +111,9 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
 {{- end -}}
 
 {{- define "rmo.image" -}}
+{{- if not .Values.image.repository -}}
+{{- fail "image.repository is empty, so the pods would have no image. Push one with make push IMAGE_NAME=REGISTRY/redis-maintenance-operator, and add --set image.repository=REGISTRY/redis-maintenance-operator" -}}
+{{- end -}}
 {{- if .Values.image.digest -}}
 {{- printf "%s@%s" .Values.image.repository .Values.image.digest -}}
 {{- else -}}

@@ -32,10 +32,10 @@ spec:
         {{- with .Values.podLabels }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
+      {{- with .Values.podAnnotations }}
       annotations:
-        {{- /* cluster-autoscaler otherwise keeps every Node whose pods have an emptyDir. */}}
-        {{- $own := dict "cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes" "tmp" }}
-        {{- toYaml (mergeOverwrite $own (.Values.podAnnotations | default dict)) | nindent 8 }}
+        {{- toYaml . | nindent 8 }}
+      {{- end }}
     spec:
       serviceAccountName: {{ include "rmo.serviceAccount" . }}
       automountServiceAccountToken: true
@@ -197,9 +197,9 @@ spec:
           resources:
             {{- toYaml . | nindent 12 }}
           {{- end }}
+      {{- /* The pod has no emptyDir, because kubectl drain and cluster-autoscaler refuse to evict a pod with one. */}}
+      {{- if or .Values.restApi.clusters $certManager }}
           volumeMounts:
-            - name: tmp
-              mountPath: /tmp
             {{- if .Values.restApi.clusters }}
             - name: rest
               mountPath: /etc/redis-maintenance/rest
@@ -211,9 +211,6 @@ spec:
               readOnly: true
             {{- end }}
       volumes:
-        - name: tmp
-          emptyDir:
-            sizeLimit: 64Mi
         {{- if .Values.restApi.clusters }}
         - name: rest
           secret:
@@ -224,3 +221,4 @@ spec:
           secret:
             secretName: {{ include "rmo.webhook" . }}-tls
         {{- end }}
+      {{- end }}

@@ -78,6 +78,14 @@ spec:
     - { name: webhooks, expression: "has(object.webhooks) ? dyn(object).webhooks : []" }
     # kustomize cannot write a namespace into an expression.
     - { name: home, expression: "request.userInfo.username.split(':')[2]" }
+    - name: canWait
+      expression: >-
+        "!request.userInfo.username.matches('^system:(node:.*|kube-scheduler|kube-controller-manager)$')
+        && !request.userInfo.username.matches('^system:serviceaccount:kube-system:((namespace|node)-controller|.*-garbage-collector)$')
+        && oldObject.metadata.?labels[?'redis-maintenance.dev/drainable'].orValue('') != 'true'
+        && !oldObject.status.?conditions.orValue([]).exists(c, c.type == 'DisruptionTarget' && c.status == 'True')
+        && (request.operation == 'DELETE' || request.?subResource.orValue('') == 'resize'
+        || object.spec.containers.map(c, c.image) != oldObject.spec.containers.map(c, c.image))"
   validations:
     - expression: >-
         [[dyn(object).metadata, dyn(oldObject).metadata], [dyn(oldObject).metadata, dyn(object).metadata]].all(pair,
@@ -85,18 +93,24 @@ spec:
       reason: Forbidden
       message: "the operator may not change the metadata"
     - expression: >-
-        variables.webhooks.all(w, w.name.matches('^([0-9]+[.])?held[.]redis-maintenance[.]dev$')
+        variables.webhooks.all(w, w.name.matches('^([0-9]+[.])?(deletions[.])?held[.]redis-maintenance[.]dev$')
         && !has(w.clientConfig.url) && has(w.clientConfig.service) && w.clientConfig.service.namespace == variables.home
         && w.clientConfig.service.name == '{{ include "rmo.webhook" . }}')
       reason: Forbidden
       message: "the operator may only add webhooks with its own name that call its own Service"
     - expression: >-
-        variables.webhooks.all(w, has(w.rules) && w.rules.all(r, r.apiGroups == [''] && (
+        variables.webhooks.all(w, w.name.contains('deletions') || has(w.rules) && w.rules.all(r, r.apiGroups == [''] && (
         (r.operations == ['CREATE'] && r.resources == ['pods/eviction']) || (r.operations == ['DELETE'] && r.resources == ['pods'])))
         && has(w.matchConditions) && w.matchConditions.exists(c, c.expression ==
         "request.operation != 'DELETE' || request.userInfo.username == 'system:serviceaccount:kube-system:statefulset-controller'"))
       reason: Forbidden
       message: "the operator may only add webhooks for evictions, and for deletions of pods by the StatefulSet controller"
+    - expression: >-
+        variables.webhooks.all(w, !w.name.contains('deletions') || has(w.rules) && w.rules.all(r, r.apiGroups == [''] && (
+        (r.operations == ['DELETE'] && r.resources == ['pods']) || (r.operations == ['UPDATE'] && r.resources == ['pods', 'pods/resize'])))
+        && has(w.matchConditions) && w.matchConditions.exists(c, c.expression == variables.canWait))
+      reason: Forbidden
+      message: "the operator may only add webhooks for those deletions and restarts of pods that can wait"
     - expression: >-
         variables.webhooks.all(w, has(w.namespaceSelector.matchExpressions) && w.namespaceSelector.matchExpressions.exists(e,
         e.key == 'kubernetes.io/metadata.name' && e.operator == 'NotIn' && 'kube-system' in e.values && variables.home in e.values))

@@ -5,7 +5,7 @@
 {{- if not .Values.automatic.enabled }}
 {{- fail "automatic.webhook.enabled needs automatic.enabled, because the webhook starts automatic maintenances. Set automatic.enabled=true" }}
 {{- end }}
-{{- if and .Values.watchNamespaces (not (without .Values.watchNamespaces .Release.Namespace "kube-system")) }}
+{{- if include "rmo.webhookIsBlind" . }}
 {{- fail (printf "The webhook would protect nothing: it exempts kube-system and the operator's own namespace %s, and watchNamespaces has no other. Install the operator in a namespace of its own, or use drainBudgets" .Release.Namespace) }}
 {{- end }}
 {{- if and $webhook.certManager.issuerRef (not $webhook.certManager.enabled) }}
@@ -56,7 +56,7 @@ webhooks:
       {{- toYaml . | nindent 6 }}
       {{- end }}
   {{- if $webhook.delayDeletions }}
-  # It always fails open, so that pods can be deleted while the operator is down.
+  # It always fails open, because it also sees servers that have not opted in. The second configuration gets a copy for the others.
   - name: deletions.redis-maintenance.dev
     admissionReviewVersions: [v1]
     sideEffects: NoneOnDryRun

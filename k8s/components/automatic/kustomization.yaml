@@ -1,4 +1,5 @@
-# Maintenance that begins by itself when a Kubernetes Node is drained; beside components/node-name, for an overlay of overlays/cluster.
+# Maintenance that begins by itself when a Kubernetes Node is drained; beside components/node-name, for an overlay of
+# overlays/cluster-manual.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 patches:

@@ -1,4 +1,4 @@
-# Maintenance of a whole Kubernetes Node (spec.nodeName), which cordons it and may evict pods; for an overlay of overlays/cluster.
+# Maintenance of a whole Kubernetes Node (spec.nodeName), which cordons it and may evict pods; for an overlay of overlays/cluster-manual.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 patches:

@@ -1,5 +1,4 @@
-# As overlays/cluster, with automatic maintenance and the webhook for evictions and rolling updates.
+# Another name of overlays/cluster, which has the webhook.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources: [../cluster]
-components: [../../components/node-name, ../../components/automatic, ../../components/webhook]

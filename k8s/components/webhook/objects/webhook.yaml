@@ -53,7 +53,7 @@ webhooks:
           request.dryRun || !(request.userInfo.username.endsWith(':redis-maintenance-operator')
           && authorizer.group('admissionregistration.k8s.io').resource('validatingwebhookconfigurations')
           .name('redis-maintenance-operator-webhook').check('patch').allowed())
-  # It always fails open, so that pods can be deleted while the operator is down.
+  # It always fails open, because it also sees servers that have not opted in. The second configuration gets a copy for the others.
   - name: deletions.redis-maintenance.dev
     admissionReviewVersions: [v1]
     sideEffects: NoneOnDryRun

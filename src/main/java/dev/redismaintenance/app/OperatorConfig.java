@@ -18,7 +18,7 @@ public interface OperatorConfig {
     @WithDefault("false")
     boolean overrideGates();
 
-    @WithDefault("false")
+    @WithDefault("true")
     boolean healRestartedClusters();
 
     @WithDefault("0")
@@ -27,6 +27,7 @@ public interface OperatorConfig {
     @WithDefault("15s")
     Duration leaseDuration();
 
+    /** The manifests switch this on together with the permissions that it needs. */
     @WithDefault("false")
     boolean automatic();
 
@@ -99,7 +100,7 @@ public interface OperatorConfig {
         int requestSeconds();
 
         /** Selects the workloads whose pods the API server refuses to stop when its call of the webhook fails. */
-        @WithDefault("Held")
+        @WithDefault("Protected")
         FailClosedMode failClosed();
 
         /** How long the webhook still answers after SIGTERM. */

@@ -11,7 +11,6 @@ import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.StreamSupport;
 
 /**
  * Implements {@link FailClosedConfiguration} with the fabric8 client. It reads and watches the main ("first") and the
@@ -61,12 +60,14 @@ final class Fabric8FailClosedConfiguration implements FailClosedConfiguration, A
             // this pod holds an old resourceVersion, so it cannot overwrite that update with outdated entries.
             GenericKubernetesResource second = WebhookObjectCalls.require(
                     secondName, WebhookObjectCalls.configuration(client, settings.failClosedConfiguration()));
-            Optional<JsonNode> first = WebhookObjectCalls.get(
-                            firstName, WebhookObjectCalls.configuration(client, settings.configuration()))
-                    .flatMap(found -> StreamSupport.stream(
-                                    WebhookObjectCalls.webhooks(client, found).spliterator(), false)
+            List<JsonNode> first =
+                    WebhookObjectCalls.get(
+                                    firstName, WebhookObjectCalls.configuration(client, settings.configuration()))
+                            .stream()
+                            .flatMap(found ->
+                                    WebhookObjectCalls.webhooks(client, found).valueStream())
                             .filter(entry -> WebhookObjectCalls.callsOperator(entry, settings))
-                            .findFirst());
+                            .toList();
             last = Optional.of(new Stored(
                     second.getMetadata().getResourceVersion(), WebhookObjectCalls.webhooks(client, second), first));
         }

@@ -2,7 +2,7 @@ package dev.redismaintenance.webhook;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
-import java.util.Optional;
+import java.util.List;
 
 /**
  * Reads and writes the operator's second ValidatingWebhookConfiguration, which "fails closed". Its entries have
@@ -15,9 +15,9 @@ import java.util.Optional;
 interface FailClosedConfiguration {
     /**
      * @param version the resourceVersion of the fail-closed configuration
-     * @param first the operator's entry in the main configuration, which was read after the fail-closed configuration
+     * @param first the operator's entries in the main configuration, which was read after the fail-closed configuration
      */
-    record Stored(String version, JsonNode entries, Optional<JsonNode> first) {
+    record Stored(String version, JsonNode entries, List<JsonNode> first) {
         /** Omits the entries, because they contain the secret token. */
         @Override
         public String toString() {

@@ -7,7 +7,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.redismaintenance.operator.drains.FailClosedWorkload;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -16,11 +15,28 @@ import java.util.stream.Stream;
 
 /**
  * Translates between a set of workloads and the field {@code webhooks} of the {@link FailClosedConfiguration}. Each
- * entry is a copy of the operator's entry in the main configuration, with {@code failurePolicy: Fail} and a match
+ * entry is a copy of one of the operator's entries in the main configuration, with {@code failurePolicy: Fail} and a match
  * condition that selects the workloads' pods by name.
  */
 final class FailClosedEntries {
     static final String NAME = "held.redis-maintenance.dev";
+
+    /** The entry of the main configuration for deletions and restarts in place. */
+    private static final String DELETIONS = "deletions.redis-maintenance.dev";
+
+    /**
+     * The deletions and updates that may fail closed. Nothing that keeps Kubernetes itself working is among them: the
+     * scheduler may have to make room for the operator, and the taint controller gives up after a few errors. The
+     * label is the way out for one pod. The admission policy of the configuration demands exactly this text.
+     */
+    private static final String CAN_WAIT = String.join(
+            " && ",
+            "!request.userInfo.username.matches('^system:(node:.*|kube-scheduler|kube-controller-manager)$')",
+            "!request.userInfo.username.matches('^system:serviceaccount:kube-system:((namespace|node)-controller|.*-garbage-collector)$')",
+            "oldObject.metadata.?labels[?'redis-maintenance.dev/drainable'].orValue('') != 'true'",
+            "!oldObject.status.?conditions.orValue([]).exists(c, c.type == 'DisruptionTarget' && c.status == 'True')",
+            "(request.operation == 'DELETE' || request.?subResource.orValue('') == 'resize'"
+                    + " || object.spec.containers.map(c, c.image) != oldObject.spec.containers.map(c, c.image))");
 
     /**
      * A longer pattern is split over several entries. A CEL expression has at most 100,000 characters, and its cost at
@@ -31,11 +47,11 @@ final class FailClosedEntries {
     private static final int MAX_CONDITIONS = 64;
     private static final String CONDITIONS = "matchConditions";
     private static final String EXPRESSION = "expression";
-    private static final String BEFORE = "(request.namespace + '/' + request.name).matches('^(";
+    private static final String BEFORE = ").matches('^(";
     private static final String AFTER = ")$')";
     private static final String ORDINAL = "-[0-9]+";
     private static final Pattern SELECTION =
-            Pattern.compile(Pattern.quote(BEFORE) + "([^']*)" + Pattern.quote(AFTER) + "$");
+            Pattern.compile("[.]name" + Pattern.quote(BEFORE) + "([^']*)" + Pattern.quote(AFTER) + "$");
     private static final Pattern WORKLOAD =
             Pattern.compile("([a-z0-9-]+)/([a-z0-9.-]+)(" + Pattern.quote(ORDINAL) + ")?");
 
@@ -44,23 +60,26 @@ final class FailClosedEntries {
     /**
      * Builds the webhook entries with {@code failurePolicy: Fail} for the pods of these workloads.
      *
-     * @param first the operator's entry in the main ValidatingWebhookConfiguration, which is copied. The result is
-     *     empty if that entry is missing, or already has {@code failurePolicy: Fail}
+     * @param first the operator's entries in the main ValidatingWebhookConfiguration. Those that fail open are copied
      */
-    static ArrayNode write(Optional<JsonNode> first, Set<FailClosedWorkload> workloads) {
+    static ArrayNode write(List<JsonNode> first, Set<FailClosedWorkload> workloads) {
         ArrayNode entries = JsonNodeFactory.instance.arrayNode();
-        if (failsOpen(first)) {
-            for (String pattern : patterns(workloads)) {
-                String name = entries.isEmpty() ? NAME : (entries.size() + 1) + "." + NAME;
-                entries.add(entry(first.orElseThrow(), name, BEFORE + pattern + AFTER));
+        List<String> patterns = patterns(workloads);
+        for (JsonNode original :
+                first.stream().filter(FailClosedEntries::isIgnored).toList()) {
+            for (int index = 0; index < patterns.size(); index++) {
+                entries.add(copy(original, index == 0 ? "" : (index + 1) + ".", patterns.get(index)));
             }
         }
         return entries;
     }
 
-    static boolean failsOpen(Optional<JsonNode> first) {
-        return first.filter(entry -> entry.path("failurePolicy").asText().equals("Ignore"))
-                .isPresent();
+    static boolean failsOpen(List<JsonNode> first) {
+        return first.stream().anyMatch(FailClosedEntries::isIgnored);
+    }
+
+    private static boolean isIgnored(JsonNode entry) {
+        return entry.path("failurePolicy").asText().equals("Ignore");
     }
 
     /**
@@ -106,17 +125,26 @@ final class FailClosedEntries {
                 + (workload.statefulSet() ? ORDINAL : "");
     }
 
-    private static ObjectNode entry(JsonNode first, String name, String selection) {
-        ObjectNode entry = first.deepCopy();
-        entry.put("name", name).put("failurePolicy", "Fail");
+    private static ObjectNode copy(JsonNode original, String prefix, String pattern) {
+        boolean deletions = original.path("name").asText().equals(DELETIONS);
+        ObjectNode entry = original.deepCopy();
+        entry.put("name", prefix + (deletions ? "deletions." : "") + NAME).put("failurePolicy", "Fail");
         ArrayNode conditions = entry.withArrayProperty(CONDITIONS);
-        String expression = selection;
-        if (conditions.size() >= MAX_CONDITIONS) {
+        if (deletions) {
+            conditions
+                    .insertObject(0)
+                    .put("name", "redis-maintenance.dev/can-wait")
+                    .put(EXPRESSION, CAN_WAIT);
+        }
+        // The request for a pod of a deleted collection has no name, and the request for an eviction has no pod.
+        String pod = deletions ? "oldObject.metadata.name" : "request.name";
+        String expression = "(request.namespace + '/' + " + pod + BEFORE + pattern + AFTER;
+        while (conditions.size() >= MAX_CONDITIONS) {
             // Kubernetes limits the number of matchConditions, and the user's conditions have reached that limit. So
             // the pod selection is joined to the last one. The line break ends any comment in the user's CEL
             // expression.
             expression = "("
-                    + conditions.remove(conditions.size() - 1).path(EXPRESSION).asText() + "\n) && " + selection;
+                    + conditions.remove(conditions.size() - 1).path(EXPRESSION).asText() + "\n) && " + expression;
         }
         conditions.addObject().put("name", "redis-maintenance.dev/held-pods").put(EXPRESSION, expression);
         return entry;

@@ -44,7 +44,7 @@ class OperatorConfigTest {
         OperatorConfig config = read(Map.of());
         assertFalse(config.automatic());
         assertFalse(config.overrideGates());
-        assertFalse(config.healRestartedClusters());
+        assertTrue(config.healRestartedClusters());
         assertEquals(Optional.empty(), config.rest().clusters());
         assertEquals(Set.of(Trigger.Cordon, Trigger.Removal), config.automaticTriggers());
         assertEquals(5, config.automaticCordonSeconds());
@@ -57,12 +57,12 @@ class OperatorConfigTest {
     void the_variables_of_maintenances_replace_the_defaults() throws IOException {
         OperatorConfig config = read(Map.of(
                 "REDIS_MAINTENANCE_OVERRIDE_GATES", "true",
-                "REDIS_MAINTENANCE_HEAL_RESTARTED_CLUSTERS", "true",
+                "REDIS_MAINTENANCE_HEAL_RESTARTED_CLUSTERS", "false",
                 "REDIS_MAINTENANCE_OVERDUE_AFTER", "90m",
                 "REDIS_MAINTENANCE_LEASE_DURATION", "6s",
                 "REDIS_MAINTENANCE_SNAPSHOTS_KEPT", "3"));
         assertTrue(config.overrideGates());
-        assertTrue(config.healRestartedClusters());
+        assertFalse(config.healRestartedClusters());
         assertEquals(Duration.ofMinutes(90), config.overdueAfter());
         assertEquals(Duration.ofSeconds(6), config.leaseDuration());
         assertEquals(3, config.snapshotsKept());
@@ -136,13 +136,13 @@ class OperatorConfigTest {
         OperatorConfig.Webhook changed = read(Map.of(
                         "REDIS_MAINTENANCE_WEBHOOK_ENABLED", "true",
                         "REDIS_MAINTENANCE_WEBHOOK_REQUEST_SECONDS", "30",
-                        "REDIS_MAINTENANCE_WEBHOOK_FAIL_CLOSED", "Protected",
+                        "REDIS_MAINTENANCE_WEBHOOK_FAIL_CLOSED", "Held",
                         "REDIS_MAINTENANCE_WEBHOOK_SHUTDOWN_DELAY", "9s"))
                 .webhook();
         assertTrue(changed.enabled());
         assertEquals(30, changed.requestSeconds());
-        assertEquals(FailClosedMode.Protected, changed.failClosed());
-        assertEquals(FailClosedMode.Held, read(Map.of()).webhook().failClosed());
+        assertEquals(FailClosedMode.Held, changed.failClosed());
+        assertEquals(FailClosedMode.Protected, read(Map.of()).webhook().failClosed());
         assertEquals(Duration.ofSeconds(9), changed.shutdownDelay());
     }
 

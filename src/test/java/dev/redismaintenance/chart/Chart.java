@@ -20,6 +20,10 @@ public final class Chart {
     public static final Path DIRECTORY = Path.of("helm", "redis-maintenance-operator");
     /** Of the release, and so of its objects. */
     public static final String NAME = "redis-maintenance-operator";
+    /** The values of an operator that runs only manual maintenances, in YAML's block style or as one entry of a map. */
+    public static final String MANUAL = "automatic: { enabled: false }";
+    public static final String NO_WEBHOOK = "automatic: { webhook: { enabled: false } }";
+    static final Path IMAGE = Path.of("src/test/resources/chart/image.yaml");
     static final String KUBERNETES = "1.34.0";
     private static final JsonMapper YAML = new JsonMapper(new YAMLFactory());
 
@@ -30,11 +34,12 @@ public final class Chart {
         return new Helm(DIRECTORY);
     }
 
-    /** @param values YAML; what it does not say is as in values.yaml */
+    /** @param values YAML; what it does not say is as in values.yaml, with an image */
     static String render(String release, String namespace, String values) {
         Path file = file(values);
         try {
-            return helm().template().withName(release).withNamespace(namespace).withKubeVersion(KUBERNETES).withValuesFile(file).call();
+            return helm().template().withName(release).withNamespace(namespace).withKubeVersion(KUBERNETES)
+                    .withValuesFile(IMAGE).withValuesFile(file).call();
         } finally {
             file.toFile().delete();
         }

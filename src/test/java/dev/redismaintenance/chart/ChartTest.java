@@ -16,7 +16,6 @@ import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.SecurityContext;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServiceAccount;
-import io.fabric8.kubernetes.api.model.VolumeMount;
 import io.fabric8.kubernetes.api.model.apiextensions.v1.CustomResourceDefinition;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
@@ -75,9 +74,11 @@ class ChartTest {
     @ParameterizedTest
     @CsvSource({"'crds: { create: false }', CustomResourceDefinition", "'policies: { create: false }', 'ValidatingAdmissionPolicy,ValidatingAdmissionPolicyBinding'",
             "'serviceAccount: { create: false }', ServiceAccount", "'podDisruptionBudget: { create: false }', PodDisruptionBudget",
-            "'networkPolicy: { create: false }', NetworkPolicy", "'{rbac: { create: false }, userRoles: { create: false }}', 'ClusterRole,ClusterRoleBinding'"})
+            "'networkPolicy: { create: false }', NetworkPolicy",
+            "'rbac: { create: false }\nuserRoles: { create: false }', 'ClusterRole,ClusterRoleBinding'"})
     void what_is_switched_off_is_not_there_and_all_else_is(String values, String kinds) {
-        assertEquals(Set.of(kinds.split(",")), difference(Chart.objects("cache", ""), Chart.objects("cache", values)));
+        assertEquals(Set.of(kinds.split(",")),
+                difference(Chart.objects("cache", Chart.MANUAL), Chart.objects("cache", Chart.MANUAL + "\n" + values)));
     }
 
     private static Set<String> difference(List<HasMetadata> all, List<HasMetadata> some) {
@@ -98,14 +99,15 @@ class ChartTest {
                 .forEach(m -> read.put("REDIS_MAINTENANCE_" + m.getName().replaceAll("[A-Z]", "_$0").toUpperCase(Locale.ROOT),
                         m.getAnnotation(WithDefault.class).value()));
         assertTrue(read.size() >= 5, read::toString);
-        assertEquals(read, environment("").entrySet().stream().filter(e -> e.getKey().startsWith("REDIS_MAINTENANCE_"))
+        assertEquals(read, environment(Chart.MANUAL).entrySet().stream().filter(e -> e.getKey().startsWith("REDIS_MAINTENANCE_"))
                 .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue, (a, b) -> a, TreeMap::new)));
     }
 
     @ParameterizedTest
     @CsvSource({"'watchNamespaces: [a, b]', QUARKUS_OPERATOR_SDK_NAMESPACES, 'a,b'", "'operator: { overrideGates: true }', REDIS_MAINTENANCE_OVERRIDE_GATES, true",
             "'operator: { overdueAfter: 30m }', REDIS_MAINTENANCE_OVERDUE_AFTER, 30m", "'operator: { snapshotsKept: 2000000 }', REDIS_MAINTENANCE_SNAPSHOTS_KEPT, 2000000",
-            "'operator: { healRestartedClusters: true }', REDIS_MAINTENANCE_HEAL_RESTARTED_CLUSTERS, true", "'operator: { logLevel: DEBUG }', QUARKUS_LOG_LEVEL, DEBUG",
+            "'operator: { healRestartedClusters: false }', REDIS_MAINTENANCE_HEAL_RESTARTED_CLUSTERS, false",
+            "'operator: { logLevel: DEBUG }', QUARKUS_LOG_LEVEL, DEBUG",
             "'operator: { leaseDuration: 1m }', REDIS_MAINTENANCE_LEASE_DURATION, 1m", "'operator: { javaOptions: -Xmx99m }', JDK_JAVA_OPTIONS, -Xmx99m",
             "'operator: { extraEnv: [ { name: TZ, value: UTC } ] }', TZ, UTC"})
     void a_setting_reaches_the_operator(String values, String name, String value) {
@@ -130,12 +132,12 @@ class ChartTest {
     }
 
     @Test
-    void the_container_writes_nowhere_but_below_tmp_and_has_no_rights_of_its_own() {
+    void the_container_writes_nowhere_and_has_no_rights_of_its_own() {
         SecurityContext own = container("").getSecurityContext();
         assertEquals(List.of(true, false, List.of("ALL")), List.of(own.getReadOnlyRootFilesystem(), own.getAllowPrivilegeEscalation(), own.getCapabilities().getDrop()));
         PodSecurityContext all = deployment("").getSpec().getTemplate().getSpec().getSecurityContext();
         assertEquals(List.of(true, "RuntimeDefault"), List.of(all.getRunAsNonRoot(), all.getSeccompProfile().getType()));
-        assertEquals(List.of("/tmp"), container("").getVolumeMounts().stream().map(VolumeMount::getMountPath).toList());
+        assertEquals(List.of(), container("").getVolumeMounts());
     }
 
     @Test
@@ -217,9 +219,11 @@ class ChartTest {
 
     @Test
     void the_rest_api_has_a_port_a_certificate_and_a_service_for_each_cluster_only_where_one_is_named() {
-        assertTrue(Chart.objects("cache", "").stream().noneMatch(o -> o instanceof Service || o instanceof Secret));
-        assertEquals(List.of("http"), container("").getPorts().stream().map(ContainerPort::getName).toList());
-        String values = "restApi: { clusters: [ { name: cache-api, namespace: cache, statefulSet: cache }, { name: orders-api, namespace: shop, statefulSet: orders } ]%s }";
+        assertTrue(Chart.objects("cache", Chart.MANUAL).stream().noneMatch(o -> o instanceof Service || o instanceof Secret));
+        assertEquals(List.of("http"), container(Chart.MANUAL).getPorts().stream().map(ContainerPort::getName).toList());
+        String values = Chart.MANUAL + "\n"
+                + "restApi: { clusters: [ { name: cache-api, namespace: cache, statefulSet: cache },"
+                + " { name: orders-api, namespace: shop, statefulSet: orders } ]%s }";
         List<HasMetadata> objects = Chart.objects("home", values.formatted(""));
         assertEquals(List.of("cache-api", "orders-api"), Chart.of(Service.class, objects).stream().map(s -> s.getMetadata().getName())
                 .toList());
@@ -235,7 +239,7 @@ class ChartTest {
         assertEquals(2, Chart.only(NetworkPolicy.class, objects).orElseThrow().getSpec().getIngress().size());
         List<HasMetadata> theirs = Chart.objects("home", values.formatted(", certificateSecret: theirs"));
         assertEquals(List.of(), Chart.of(Secret.class, theirs));
-        assertEquals("theirs", Chart.only(Deployment.class, theirs).orElseThrow().getSpec().getTemplate().getSpec().getVolumes().get(1)
+        assertEquals("theirs", Chart.only(Deployment.class, theirs).orElseThrow().getSpec().getTemplate().getSpec().getVolumes().get(0)
                 .getSecret().getSecretName());
     }
 

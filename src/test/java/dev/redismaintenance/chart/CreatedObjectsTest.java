@@ -32,6 +32,7 @@ class CreatedObjectsTest {
                 .get(0)
                 .getEnv()
                 .stream()
+                .filter(variable -> variable.getValue() != null)
                 .collect(Collectors.toMap(EnvVar::getName, EnvVar::getValue));
 
         String annotations = environment.get("REDIS_MAINTENANCE_CREATED_ANNOTATIONS");

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.LabelSelectorRequirement;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
+import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import io.fabric8.kubernetes.client.utils.Serialization;
@@ -21,11 +22,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Tests the chart's values that affect drains: the PodDisruptionBudgets that block evictions until the operator allows
- * them, the annotations for autoscalers, and the evictions that the operator itself requests.
+ * them, the volumes of the operator, and the evictions that the operator itself requests.
  */
 class DrainValuesTest {
-    private static final String LOCAL_VOLUMES = "cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes";
-
     @Test
     void only_the_value_true_takes_a_pod_out_of_the_budget_of_the_chart_and_of_the_sample() throws IOException {
         String values = "{watchNamespaces: [cache], podDisruptionBudget: { create: false },"
@@ -57,14 +56,24 @@ class DrainValuesTest {
     }
 
     @Test
-    void the_empty_dir_of_the_operator_does_not_keep_its_node_from_being_removed() {
+    void the_operator_has_no_empty_dir_that_would_stop_a_drain() {
+        String allVolumes = WebhookValuesTest.enabled("certManager: { enabled: true }")
+                + "restApi: { clusters: [{ name: api, namespace: cache, statefulSet: cache }] }";
+
+        assertEquals(List.of(), pod("").getSpec().getVolumes());
         assertEquals(
-                Map.of(LOCAL_VOLUMES, pod("").getSpec().getVolumes().get(0).getName()),
-                annotations("podAnnotations: null"));
-        assertEquals(Map.of(LOCAL_VOLUMES, "tmp", "team", "caches"), annotations("podAnnotations: { team: caches }"));
-        assertEquals(
-                Map.of(LOCAL_VOLUMES, "tmp,mesh"),
-                annotations("podAnnotations: { " + LOCAL_VOLUMES + ": 'tmp,mesh' }"));
+                List.of("rest", "webhook"),
+                pod(allVolumes).getSpec().getVolumes().stream()
+                        .filter(volume -> volume.getEmptyDir() == null)
+                        .map(Volume::getName)
+                        .toList());
+        assertEquals(2, pod(allVolumes).getSpec().getVolumes().size());
+    }
+
+    @Test
+    void the_pods_have_only_the_annotations_of_the_values() {
+        assertEquals(Map.of(), annotations("podAnnotations: null"));
+        assertEquals(Map.of("team", "caches"), annotations("podAnnotations: { team: caches }"));
     }
 
     @ParameterizedTest

@@ -52,6 +52,11 @@ public final class HelmProcess {
         }
     }
 
+    /** As {@code helm upgrade --reset-then-reuse-values}. */
+    static void upgradeWithNewDefaults(String kubeconfig, String release, String namespace) throws IOException, InterruptedException {
+        run(kubeconfig, "reset-then-reuse", release, namespace, Chart.DIRECTORY.toString());
+    }
+
     public static void uninstall(String kubeconfig, String release, String namespace) throws IOException, InterruptedException {
         run(kubeconfig, "uninstall", release, namespace);
     }
@@ -73,12 +78,16 @@ public final class HelmProcess {
         String release = arguments[1];
         String namespace = arguments[2];
         switch (arguments[0]) {
-            case "install" -> install(new Helm(Path.of(arguments[3])).install(), arguments).withName(release).withNamespace(namespace).createNamespace()
+            case "install" -> install(new Helm(Path.of(arguments[3])).install().withValuesFile(Chart.IMAGE), arguments)
+                    .withName(release).withNamespace(namespace).createNamespace()
                     .withKubeConfigContents(kubeconfig).call();
-            case "upgrade" -> new Helm(Path.of(arguments[3])).upgrade().withName(release).withNamespace(namespace).resetValues().withValuesFile(Path.of(arguments[4]))
+            case "upgrade" -> new Helm(Path.of(arguments[3])).upgrade().withName(release).withNamespace(namespace).resetValues()
+                    .withValuesFile(Chart.IMAGE).withValuesFile(Path.of(arguments[4]))
                     .withKubeConfigContents(kubeconfig).call();
             case "reuse" -> new Helm(Path.of(arguments[3])).upgrade().withName(release).withNamespace(namespace).reuseValues()
                     .withValuesFile(Path.of(arguments[4])).withKubeConfigContents(kubeconfig).call();
+            case "reset-then-reuse" -> new Helm(Path.of(arguments[3])).upgrade().withName(release).withNamespace(namespace)
+                    .resetThenReuseValues().withKubeConfigContents(kubeconfig).call();
             case "uninstall" -> Helm.uninstall(release).withNamespace(namespace).withKubeConfigContents(kubeconfig).call();
             default -> throw new IllegalArgumentException(arguments[0]);
         }

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,8 +23,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class KustomizeIT {
 
     @ParameterizedTest
-    @CsvSource({"cluster, ''", "cluster-node-name, 'nodeName: { allowed: true }'",
-            "cluster-webhook, 'automatic: { enabled: true, webhook: { enabled: true } }'"})
+    @CsvSource({"cluster, ''", "cluster-webhook, ''", "cluster-node-name, 'nodeName: { allowed: true }'",
+            "cluster-manual, '" + Chart.MANUAL + "'"})
     void for_all_namespaces_they_are_the_same_and_a_namespace_is_made_as_well(String overlay, String values) throws Exception {
         Map<String, Object> ours = byName(Kubectl.run("kustomize", "k8s/overlays/" + overlay));
         // helm makes it with --create-namespace
@@ -31,23 +32,28 @@ class KustomizeIT {
         assertSame(byName(chart("redis-maintenance", values)), ours);
     }
 
-    /** No overlay has this component, so the test writes the one that a user would. */
-    @Test
-    void with_the_component_for_automatic_drains_they_are_the_same(@TempDir Path directory) throws Exception {
+    /** The test writes the overlay that a user would. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', value = {
+        "cluster-manual | node-name | 'nodeName: { allowed: true }\n" + Chart.MANUAL + "'",
+        "cluster-manual | node-name automatic | " + Chart.NO_WEBHOOK,
+        "cluster-manual | node-name automatic webhook | ''",
+        "cluster | node-name | ''",
+        "cluster | node-name automatic | ''"})
+    void with_components_they_are_the_same(String base, String components, String values, @TempDir Path directory) throws Exception {
         Path overlay = directory.toRealPath();
         // kustomize refuses absolute paths
-        Files.writeString(overlay.resolve("kustomization.yaml"), """
-                resources: ["%1$s/overlays/cluster"]
-                components: ["%1$s/components/node-name", "%1$s/components/automatic"]
-                """.formatted(overlay.relativize(Path.of("k8s").toRealPath())));
+        Path k8s = overlay.relativize(Path.of("k8s").toRealPath());
+        Files.writeString(overlay.resolve("kustomization.yaml"), "resources: [%s/overlays/%s]\ncomponents: %s".formatted(k8s, base,
+                Stream.of(components.split(" ")).map(component -> k8s + "/components/" + component).toList()));
         Map<String, Object> ours = byName(Kubectl.run("kustomize", overlay.toString()));
         ours.remove("Namespace /redis-maintenance");
-        assertSame(byName(chart("redis-maintenance", "automatic: { enabled: true }")), ours);
+        assertSame(byName(chart("redis-maintenance", values)), ours);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {
-        "resources: [%1$s/overlays/cluster-webhook]",
+        "resources: [%1$s/overlays/cluster]",
         "resources: [%1$s/overlays/cluster]\ncomponents: [%1$s/components/node-name, %1$s/components/automatic, %1$s/components/webhook]"})
     void in_another_namespace_they_are_the_same_with_the_webhook(String kustomization, @TempDir Path directory) throws Exception {
         Path overlay = directory.toRealPath();
@@ -55,7 +61,7 @@ class KustomizeIT {
                 "namespace: operators\n" + kustomization.formatted(overlay.relativize(Path.of("k8s").toRealPath())));
         Map<String, Object> ours = byName(Kubectl.run("kustomize", overlay.toString()));
         ours.remove("Namespace /operators");
-        assertSame(byName(chart("operators", WebhookValuesTest.enabled(""))), ours);
+        assertSame(byName(chart("operators", "")), ours);
     }
 
     @Test
@@ -105,12 +111,16 @@ class KustomizeIT {
         return permissions;
     }
 
-    /** kustomize writes 65535 for 65535.0, and moves an environment variable that it patches to the front. */
+    /**
+     * kustomize writes 65535 for 65535.0, and moves an environment variable that it patches to the front. A component that is
+     * applied twice repeats a rule of the NetworkPolicy, which admits nothing more.
+     */
     private static Object plain(Object value) {
         if (value instanceof Map<?, ?> map) {
             Map<Object, Object> plain = new TreeMap<>();
             map.forEach((name, inner) -> plain.put(name, plain(inner)));
             plain.computeIfPresent("env", (name, variables) -> Set.copyOf((List<?>) variables));
+            plain.computeIfPresent("ingress", (name, rules) -> Set.copyOf((List<?>) rules));
             return plain;
         }
         return value instanceof List<?> list ? list.stream().map(KustomizeIT::plain).toList() : value instanceof Number number ? number.doubleValue() : value;

@@ -1,5 +1,6 @@
 package dev.redismaintenance.chart;
 
+import static dev.redismaintenance.chart.WebhookValuesTest.WEBHOOK;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -24,14 +25,18 @@ class NotesTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "{} | false | Set automatic.enabled=true and automatic.webhook.enabled=true",
-                "{} | false | set automatic.enabled=true and drainBudgets",
-                BUDGET + " | false | Set automatic.enabled=true.",
-                "automatic: { enabled: true } | false | Set automatic.webhook.enabled=true",
-                "automatic: { enabled: true } | false | a closed budget, as drainBudgets does",
-                "{automatic: { enabled: true }, " + BUDGET
-                        + "} | true | rolling updates need automatic.webhook.enabled=true",
-                "automatic: { enabled: true, webhook: { enabled: true } } | true | port 8443 of the operator's pods"
+                "{} | true | port 8443 of the operator's pods",
+                "{} | true | does not protect clusters in redis-maintenance and kube-system",
+                "{} | true | kubectl delete validatingwebhookconfiguration " + WEBHOOK + " " + WEBHOOK + "-held",
+                Chart.MANUAL + " | false | Set automatic.enabled=true and automatic.webhook.enabled=true",
+                Chart.MANUAL + " | false | automatic.webhook.enabled=false and drainBudgets",
+                "{" + Chart.MANUAL + ", " + BUDGET + "} | false | Set automatic.enabled=true.",
+                "nodes: { list: false } | false | because nodes.list is false",
+                "watchNamespaces: [redis-maintenance] | false | Install the operator in a namespace of its own",
+                Chart.NO_WEBHOOK + " | false | Set automatic.webhook.enabled=true",
+                Chart.NO_WEBHOOK + " | false | a closed budget, as drainBudgets does",
+                "{" + Chart.NO_WEBHOOK + ", " + BUDGET
+                        + "} | true | rolling updates need automatic.webhook.enabled=true"
             })
     void they_name_the_missing_values_or_the_command_that_shows_the_protection(
             String values, boolean protects, String advice) throws IOException {
@@ -65,6 +70,7 @@ class NotesTest {
                 .withName(Chart.NAME)
                 .withNamespace(WebhookValuesTest.HOME)
                 .withKubeVersion(Chart.KUBERNETES)
+                .withValuesFile(Chart.IMAGE)
                 .withValuesFile(Files.writeString(directory.resolve("values.yaml"), values))
                 .call();
         return Chart.documents(rendered).stream()

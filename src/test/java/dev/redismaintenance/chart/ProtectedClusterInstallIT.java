@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class ProtectedClusterInstallIT {
     private static final String RELEASED = "src/test/resources/released/e41ebef5-";
-    private static final String OVERLAY = "k8s/overlays/cluster-webhook";
+    private static final String OVERLAY = "k8s/overlays/cluster";
     private static final String RESOURCE = "protectedclusters.redis-maintenance.dev";
     private static final String AS_OPERATOR = "kubectl --as system:serviceaccount:" + HOME + ":" + Chart.NAME + " ";
     private static final String VERDICT = """

@@ -41,13 +41,13 @@ class RightsTest {
 
     @Test
     void for_all_namespaces_one_ClusterRole_and_of_Kubernetes_Nodes_the_list() {
-        assertEquals(Map.of("everywhere", plus(NAMESPACE, "list nodes", "watch nodes")), operator("redis-maintenance", ""));
+        assertEquals(Map.of("everywhere", plus(NAMESPACE, "list nodes", "watch nodes")), operator("redis-maintenance", Chart.MANUAL));
     }
 
     @Test
     void for_some_namespaces_a_Role_in_each_and_cluster_wide_nothing_but_the_list_of_Kubernetes_Nodes() {
         assertEquals(Map.of("a", plus(NAMESPACE), "b", plus(NAMESPACE), "everywhere", plus(Set.of(), "list nodes", "watch nodes")),
-                operator("redis-maintenance", "watchNamespaces: [a, b]"));
+                operator("redis-maintenance", "watchNamespaces: [a, b]\n" + Chart.MANUAL));
     }
 
     @Test
@@ -59,7 +59,7 @@ class RightsTest {
     void only_where_nodeName_is_allowed_may_it_cordon_make_NodeMaintenances_and_evict_pods() {
         assertEquals(Map.of("a", with(NAMESPACE, WHOLE_NODES), "everywhere", with(Set.of("list nodes", "watch nodes"),
                 WHOLE_NODES_EVERYWHERE)),
-                operator("a", "{watchNamespaces: [a], nodeName: { allowed: true }}"));
+                operator("a", "{watchNamespaces: [a], nodeName: { allowed: true }, " + Chart.MANUAL + "}"));
         assertEquals(Map.of("everywhere", with(with(plus(NAMESPACE, "list nodes", "watch nodes"), WHOLE_NODES), WHOLE_NODES_EVERYWHERE)),
                 operator("a", "{nodes: { list: false }, nodeName: { allowed: true }}"));
     }
@@ -86,13 +86,13 @@ class RightsTest {
         Set<String> secret = Set.of("get secrets " + WebhookValuesTest.WEBHOOK, "watch secrets " + WebhookValuesTest.WEBHOOK,
                 "update secrets " + WebhookValuesTest.WEBHOOK);
         String configuration = " validatingwebhookconfigurations " + WebhookValuesTest.WEBHOOK;
-        Set<String> automatic = operator("home", "automatic: { enabled: true }").get("everywhere");
+        Set<String> automatic = operator("home", Chart.NO_WEBHOOK).get("everywhere");
         assertEquals(Map.of("home", secret, "everywhere",
                 plus(automatic, "get" + configuration, "watch" + configuration, "patch" + configuration, "get" + configuration + "-held",
                         "watch" + configuration + "-held", "patch" + configuration + "-held", "list namespaces", "watch namespaces")),
                 operator("home", WebhookValuesTest.enabled("")));
 
-        Map<String, Set<String>> some = operator("home", "{watchNamespaces: [a], automatic: { enabled: true }}");
+        Map<String, Set<String>> some = operator("home", "watchNamespaces: [a]\n" + Chart.NO_WEBHOOK);
         assertEquals(Map.of("home", secret, "a", some.get("a"), "everywhere",
                 plus(some.get("everywhere"), "get" + configuration + "-home", "watch" + configuration + "-home",
                                 "patch" + configuration + "-home", "get" + configuration + "-home-held",
@@ -101,7 +101,7 @@ class RightsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"nodeName: { allowed: true }\n", "automatic: { enabled: true }\n"})
+    @ValueSource(strings = {"nodeName: { allowed: true }\n" + Chart.MANUAL + "\n", "automatic: { enabled: true }\n"})
     void an_operator_that_must_not_delete_pods_has_no_right_to(String values) {
         Set<String> lost = operator("a", values).get("everywhere");
         lost.removeAll(operator("a", values + "operator: { deleteAfterRefusedEviction: false }").get("everywhere"));
@@ -110,17 +110,18 @@ class RightsTest {
 
     @Test
     void the_page_on_permissions_lists_what_each_value_grants_and_no_more() throws IOException {
-        Set<String> byDefault = documented("By default");
+        Set<String> manual = documented("For manual maintenances");
         Set<String> wholeNodes = documented("With `nodeName.allowed` or `automatic.enabled`");
         Set<String> automatic = with(wholeNodes, documented("With `automatic.enabled` only"));
-        assertEquals(byDefault, operator("a", "").get("everywhere"));
+        assertEquals(manual, operator("a", Chart.MANUAL).get("everywhere"));
         String least = "{nodes: { list: false }, statefulSets: { get: false }, %s}";
         Set<String> always = operator("a", least.formatted("")).get("everywhere");
         assertEquals(with(always, wholeNodes), operator("a", least.formatted("nodeName: { allowed: true }")).get("everywhere"));
-        assertEquals(with(always, automatic), operator("a", least.formatted("automatic: { enabled: true }")).get("everywhere"));
-        assertEquals(with(byDefault, automatic), operator("a", "automatic: { enabled: true }").get("everywhere"));
-        Map<String, Set<String>> webhook = operator("a", WebhookValuesTest.enabled(""));
-        assertEquals(with(with(byDefault, automatic), documented("With `automatic.webhook.enabled`")),
+        assertEquals(with(always, automatic),
+                operator("a", least.formatted("automatic: { enabled: true, webhook: { enabled: false } }")).get("everywhere"));
+        assertEquals(with(manual, automatic), operator("a", Chart.NO_WEBHOOK).get("everywhere"));
+        Map<String, Set<String>> webhook = operator("a", "");
+        assertEquals(with(with(manual, automatic), documented("With `automatic.webhook.enabled`")),
                 with(webhook.get("everywhere"), webhook.get("a")));
     }
 

@@ -15,6 +15,7 @@ import dev.redismaintenance.tools.demo.OperatorProcess;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.Event;
+import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.apiextensions.v1.CustomResourceDefinition;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.client.Config;
@@ -23,9 +24,11 @@ import io.fabric8.kubernetes.client.utils.Serialization;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -41,6 +44,9 @@ class UpgradeIT {
     private static final String COMMON =
             "operator: { overdueAfter: 7h, extraEnv: null }, resources: { limits: { memory: null } }, "
                     + "tolerations: null, topologySpreadConstraints: null, image: { tag: null }, ";
+
+    private static final String OLD_CHOICES =
+            "automatic: { enabled: true, webhook: { enabled: true, failClosed: Held } }, operator: { healRestartedClusters: false }";
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
@@ -63,7 +69,8 @@ class UpgradeIT {
             maintenances.on("kept", "there-is-none");
             String uid = deployment(client).getMetadata().getUid();
 
-            HelmProcess.upgradeReusingValues(api.kubeconfig(), Chart.NAME, HOME, "{}");
+            // The operator of this test runs outside the cluster, where no webhook could call it.
+            HelmProcess.upgradeReusingValues(api.kubeconfig(), Chart.NAME, HOME, Chart.NO_WEBHOOK);
 
             assertEquals(uid, deployment(client).getMetadata().getUid());
             assertEquals(Map.of(), container(client).getResources().getLimits());
@@ -103,6 +110,50 @@ class UpgradeIT {
         }
     }
 
+    /** @param expected the values of {@code AUTOMATIC}, {@code WEBHOOK_FAIL_CLOSED} and {@code HEAL_RESTARTED_CLUSTERS} */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "false | replicas: 2 | true Protected true",
+                "true  | replicas: 2 | false none false",
+                "false | automatic: { enabled: false } | false none true",
+                "false | automatic: { enabled: true, webhook: { enabled: false } } | true none true",
+                "false | watchNamespaces: [redis-maintenance], nodes: { list: false } | false none true",
+                "false | " + OLD_CHOICES + " | true Held false",
+                "true  | " + OLD_CHOICES + " | true Held false"
+            })
+    void an_upgrade_keeps_what_the_user_has_set_although_the_defaults_have_changed(
+            boolean reuseValues, String values, String expected) throws Exception {
+        try (ControlPlane api = ControlPlane.start();
+                KubernetesClient client = api.client()) {
+            Path released = Path.of("src/test/resources/released/0eb04604-chart.tgz");
+            HelmProcess.install(
+                    api.kubeconfig(),
+                    released,
+                    Chart.NAME,
+                    HOME,
+                    "{image: { repository: mine }, podAnnotations: { a: b }, " + values + "}");
+
+            if (reuseValues) {
+                HelmProcess.upgradeReusingValues(api.kubeconfig(), Chart.NAME, HOME, "{}");
+            } else {
+                HelmProcess.upgradeWithNewDefaults(api.kubeconfig(), Chart.NAME, HOME);
+            }
+
+            Map<String, String> environment = environment(client);
+            assertEquals(
+                    expected,
+                    Stream.of("AUTOMATIC", "WEBHOOK_FAIL_CLOSED", "HEAL_RESTARTED_CLUSTERS")
+                            .map(name -> environment.getOrDefault("REDIS_MAINTENANCE_" + name, "none"))
+                            .collect(Collectors.joining(" ")));
+            PodTemplateSpec pod = deployment(client).getSpec().getTemplate();
+            assertTrue(container(client).getImage().startsWith("mine:"));
+            assertEquals(Map.of("a", "b"), pod.getMetadata().getAnnotations());
+            assertEquals(List.of(), pod.getSpec().getVolumes());
+        }
+    }
+
     @Test
     void a_bad_variable_from_kustomize_stops_the_start_and_is_named() throws Exception {
         assertTrue(OperatorProcess.available(), "the operator is not packaged: mvn package");
@@ -137,7 +188,9 @@ class UpgradeIT {
     }
 
     private static Map<String, String> environment(KubernetesClient client) {
-        return container(client).getEnv().stream().collect(Collectors.toMap(EnvVar::getName, EnvVar::getValue));
+        return container(client).getEnv().stream()
+                .filter(variable -> variable.getValue() != null)
+                .collect(Collectors.toMap(EnvVar::getName, EnvVar::getValue));
     }
 
     private static String accountKubeconfig(ControlPlane api, KubernetesClient client) {

@@ -61,23 +61,24 @@ class UpgradeValuesTest {
 
     /**
      * An upgrade with the values.yaml of an old release must render the same objects as a new installation. The test
-     * sets {@code resources} explicitly, because that default has changed since those releases.
+     * sets {@code resources} and {@code healRestartedClusters} explicitly, because these defaults have changed since.
      */
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
             value = {
                 "6dd4899 | ''",
-                "498532b | ''",
+                "498532b | automatic: { enabled: false }",
                 "6dd4899 | automatic: { enabled: true, cordonSeconds: 0 }",
                 "6dd4899 | automatic: { enabled: true, webhook: { enabled: true } }",
                 "498532b | automatic: { enabled: true, webhook: { enabled: true, certManager: { enabled: true } } }",
-                "498532b | operator: { deleteAfterRefusedEviction: false }",
-                "498532b | createdObjects: { labels: { team: caches } }"
+                "6dd4899 | operator: { deleteAfterRefusedEviction: false, healRestartedClusters: true }",
+                "6dd4899 | createdObjects: { labels: { team: caches } }"
             })
     void the_values_of_a_release_give_the_objects_of_a_new_installation(
             String commit, String more, @TempDir Path directory) throws IOException {
-        String values = "resources: { requests: { cpu: 50m, memory: 192Mi }, limits: { memory: 256Mi } }\n" + more;
+        String values = "resources: { requests: { cpu: 50m, memory: 192Mi }, limits: { memory: 256Mi } }\n"
+                + (more.startsWith("operator") ? "" : "operator: { healRestartedClusters: false }\n") + more;
         Path chart = directory.resolve("chart");
         try (Stream<Path> files = Files.walk(Chart.DIRECTORY)) {
             for (Path file : files.toList()) {

@@ -58,12 +58,19 @@ class ValuesTest {
             "operator: { snapshotsKept: -1 } | at '/operator/snapshotsKept': minimum: got -1, want 0",
             "operator: { logLevel: LOUD } | at '/operator/logLevel': value must be one of 'DEBUG', 'INFO', 'WARN', 'ERROR'",
             "image: { digest: abc } | at '/image/digest': 'abc' does not match pattern",
-            "image: { repository: '' } | at '/image/repository': minLength: got 0, want 1",
+            "image: { repository: '' } | image.repository is empty, so the pods would have no image",
+            "automatic: { enabled: 'on' } | at '/automatic/enabled': value must be one of",
             "terminationGracePeriodSeconds: 10 | at '/terminationGracePeriodSeconds': minimum: got 10, want 30",
             "resources: { memory: 1Gi } | at '/resources': additional properties 'memory' not allowed"})
     void what_is_no_value_is_refused_and_named(String values, String message) {
         Exception e = assertThrows(IllegalStateException.class, () -> Chart.objects("cache", values));
         assertTrue(e.getMessage().contains(message), e.getMessage());
+    }
+
+    @Test
+    void without_an_image_helm_stops_and_names_the_value() {
+        Exception e = assertThrows(IllegalStateException.class, () -> Chart.helm().template().withKubeVersion(Chart.KUBERNETES).call());
+        assertTrue(e.getMessage().contains("add --set image.repository="), e.getMessage());
     }
 
     @Test

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * certificate and the token into them with kubectl and the operator's ServiceAccount.
  */
 class WebhookInstallIT {
-    private static final String OVERLAY = "k8s/overlays/cluster-webhook";
+    private static final String OVERLAY = "k8s/overlays/cluster";
     private static final String AS_OPERATOR =
             "kubectl --as system:serviceaccount:" + HOME + ":" + Chart.NAME + " -n " + HOME + " ";
     private static final String CONFIGURATION = "validatingwebhookconfiguration/" + WEBHOOK;
@@ -52,6 +52,9 @@ class WebhookInstallIT {
     private static final String SECOND = CONFIGURATION + "-held";
     private static final List<String> FORBIDDEN_IN_SECOND = List.of(
             add("/webhooks/0/name", "\"other.example.com\""),
+            add("/webhooks/0/name", "\"deletions.held.redis-maintenance.dev\""),
+            add("/webhooks/0/name", "\"deletions.held.redis-maintenance.dev\"")
+                    + ", {\"op\": \"remove\", \"path\": \"/webhooks/0/rules/0\"}",
             add("/webhooks/0/clientConfig/service/namespace", "\"shop\""),
             add("/webhooks/0/clientConfig/service/name", "\"other\""),
             add("/webhooks/0/clientConfig", "{\"url\": \"https://webhook.invalid\"}"),

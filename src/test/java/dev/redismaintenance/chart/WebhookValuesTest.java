@@ -40,12 +40,36 @@ class WebhookValuesTest {
     }
 
     @Test
-    void automatic_mode_alone_has_no_webhook() {
-        assertEquals(
-                Set.of(),
-                names(HOME, "automatic: { enabled: true }").stream()
-                        .filter(name -> name.contains("webhook"))
-                        .collect(Collectors.toSet()));
+    void the_defaults_protect_and_fail_closed() {
+        String spelledOut = enabled("failClosed: Protected") + "operator: { healRestartedClusters: true }";
+
+        assertEquals(Chart.objects(HOME, spelledOut), Chart.objects(HOME, ""));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "watchNamespaces: [cache] | true | true",
+                "watchNamespaces: [cache, redis-maintenance] | true | true",
+                "{watchNamespaces: [cache], crds: { create: false }, policies: { create: false }} | true | true",
+                "{nodes: { list: false }, automatic: { enabled: true }} | true | true",
+                Chart.NO_WEBHOOK + " | true | false",
+                "watchNamespaces: [redis-maintenance] | true | false",
+                Chart.MANUAL + " | false | false",
+                "nodes: { list: false } | false | false",
+                "statefulSets: { get: false } | false | false",
+                "policies: { create: false } | false | false"
+            })
+    void the_defaults_yield_to_the_values_that_are_set(String values, boolean automatic, boolean webhook) {
+        List<EnvVar> variables =
+                pod(Chart.objects(HOME, values)).getContainers().getFirst().getEnv();
+
+        assertTrue(
+                variables.contains(new EnvVar("REDIS_MAINTENANCE_AUTOMATIC", String.valueOf(automatic), null)),
+                variables::toString);
+        assertEquals(webhook, variables.contains(new EnvVar("REDIS_MAINTENANCE_WEBHOOK_ENABLED", "true", null)));
+        assertEquals(webhook, names(HOME, values).stream().anyMatch(name -> name.contains("webhook")));
     }
 
     @Test
@@ -93,14 +117,14 @@ class WebhookValuesTest {
                 "fullnameOverride: a23456789-b23456789-c23456789-d23456789-e23456789-f234-678"
             })
     void the_operator_is_told_the_names_of_its_objects_and_the_service_leads_to_its_port(String more) {
-        List<HasMetadata> objects = Chart.objects(HOME, enabled("requestSeconds: 30, failClosed: Protected") + more);
+        List<HasMetadata> objects = Chart.objects(HOME, enabled("requestSeconds: 30, failClosed: Held") + more);
         Service service = Chart.only(Service.class, objects).orElseThrow();
         Container container = pod(objects).getContainers().get(0);
 
         String configuration = variable(container, "CONFIGURATION");
         assertEquals(
                 List.of(configuration, configuration + "-held"), names(ValidatingWebhookConfiguration.class, objects));
-        assertEquals("Protected", variable(container, "FAIL_CLOSED"));
+        assertEquals("Held", variable(container, "FAIL_CLOSED"));
         assertEquals(name(Secret.class, objects), variable(container, "SECRET"));
         assertEquals(name(Service.class, objects), variable(container, "SERVICE"));
         assertEquals("30", variable(container, "REQUEST_SECONDS"));
@@ -166,8 +190,8 @@ class WebhookValuesTest {
         assertTrue(spec(objects, "Issuer", ca.at("/issuerRef/name").asText()).has("selfSigned"));
         assertEquals(
                 certificate.get("secretName").asText(),
-                pod(objects).getVolumes().get(1).getSecret().getSecretName());
-        assertEquals(container.getVolumeMounts().get(1).getMountPath(), variable(container, "CERTIFICATE"));
+                pod(objects).getVolumes().get(0).getSecret().getSecretName());
+        assertEquals(container.getVolumeMounts().get(0).getMountPath(), variable(container, "CERTIFICATE"));
         assertEquals(HOME + "/" + WEBHOOK, annotations(objects).get("cert-manager.io/inject-ca-from"));
     }
 
@@ -211,7 +235,7 @@ class WebhookValuesTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "'' | automatic: { webhook: { enabled: true } } | Set automatic.enabled=true",
+                "'' | automatic: { enabled: false, webhook: { enabled: true } } | Set automatic.enabled=true",
                 "'' | watchNamespaces: [redis-maintenance] | The webhook would protect nothing",
                 "'' | watchNamespaces: [kube-system, redis-maintenance] | The webhook would protect nothing",
                 "certManager: { issuerRef: { name: internal } } | '' | Set automatic.webhook.certManager.enabled=true",

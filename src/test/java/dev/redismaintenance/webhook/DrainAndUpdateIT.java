@@ -218,7 +218,8 @@ class DrainAndUpdateIT {
         patiently.until(() -> kubernetes.maintenances(ground.namespace).isEmpty()
                 && kubernetes.pods(ground.namespace).stream()
                         .allMatch(pod -> pod.leave().equals(DisruptionApproval.NONE))
-                && installed.second().get().getWebhooks().isEmpty());
+                // Evictions and deletions fail closed at rest too.
+                && installed.second().get().getWebhooks().size() == 2);
     }
 
     /**

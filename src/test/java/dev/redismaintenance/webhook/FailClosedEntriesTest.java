@@ -8,7 +8,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.redismaintenance.operator.drains.FailClosedWorkload;
-import java.util.Optional;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -18,14 +18,14 @@ class FailClosedEntriesTest {
     private static final Set<FailClosedWorkload> TWO =
             Set.of(new FailClosedWorkload("ns", "lone.pod", false), new FailClosedWorkload("ns", "cache", true));
 
-    static Optional<JsonNode> first(String failurePolicy, int conditions) {
+    static List<JsonNode> first(String failurePolicy, int conditions) {
         ObjectNode entry =
                 JsonNodeFactory.instance.objectNode().put("name", "first").put("failurePolicy", failurePolicy);
         entry.putObject("clientConfig").put("caBundle", "Y2E=");
         ArrayNode list = entry.putArray("matchConditions");
         IntStream.range(0, conditions)
                 .forEach(i -> list.addObject().put("name", "c" + i).put("expression", "true // " + i));
-        return Optional.of(entry);
+        return List.of(entry);
     }
 
     @Test
@@ -46,7 +46,7 @@ class FailClosedEntriesTest {
     void there_is_no_entry_without_workloads_or_without_a_first_entry_that_fails_open() {
         assertTrue(FailClosedEntries.write(first("Ignore", 2), Set.of()).isEmpty());
         assertTrue(FailClosedEntries.write(first("Fail", 2), TWO).isEmpty());
-        assertTrue(FailClosedEntries.write(Optional.empty(), TWO).isEmpty());
+        assertTrue(FailClosedEntries.write(List.of(), TWO).isEmpty());
     }
 
     @Test
@@ -55,6 +55,37 @@ class FailClosedEntriesTest {
 
         assertEquals(64, entries.at("/0/matchConditions").size());
         assertTrue(entries.at("/0/matchConditions/63/expression").asText().startsWith("(true // 63\n) && (request"));
+        assertEquals(TWO, FailClosedEntries.read(entries));
+    }
+
+    private static JsonNode deletions(int conditions) {
+        return ((ObjectNode) first("Ignore", conditions).getFirst()).put("name", "deletions.redis-maintenance.dev");
+    }
+
+    @Test
+    void the_entry_for_deletions_is_copied_also_if_the_other_one_fails_closed_by_itself() {
+        JsonNode failing = first("Fail", 2).getFirst();
+
+        ArrayNode entries = FailClosedEntries.write(List.of(failing, deletions(2)), TWO);
+
+        assertEquals(1, entries.size());
+        assertEquals(
+                "deletions.held.redis-maintenance.dev", entries.at("/0/name").asText());
+        assertEquals("Fail", entries.at("/0/failurePolicy").asText());
+        assertEquals(TWO, FailClosedEntries.read(entries));
+    }
+
+    @Test
+    void a_full_list_of_conditions_for_deletions_keeps_the_exemptions_apart() {
+        ArrayNode entries = FailClosedEntries.write(List.of(deletions(64)), TWO);
+
+        assertEquals(64, entries.at("/0/matchConditions").size());
+        assertEquals(
+                "redis-maintenance.dev/can-wait",
+                entries.at("/0/matchConditions/0/name").asText());
+        assertTrue(entries.at("/0/matchConditions/63/expression")
+                .asText()
+                .startsWith("(true // 62\n) && (true // 63\n) && (request"));
         assertEquals(TWO, FailClosedEntries.read(entries));
     }
 

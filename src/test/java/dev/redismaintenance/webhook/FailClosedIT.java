@@ -20,6 +20,7 @@ import dev.redismaintenance.kubernetes.client.Fabric8ProtectedClusterApi;
 import dev.redismaintenance.kubernetes.client.Fabric8UncachedOptIns;
 import dev.redismaintenance.kubernetes.client.InformerPodsAndWorkers;
 import dev.redismaintenance.kubernetes.pod.AutomaticOptIn;
+import dev.redismaintenance.kubernetes.pod.MarkText;
 import dev.redismaintenance.kubernetes.pod.StopRequestAnnotation;
 import dev.redismaintenance.kubernetes.watch.InformerState;
 import dev.redismaintenance.kubernetes.watch.Informers;
@@ -62,6 +63,7 @@ import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -309,6 +311,129 @@ class FailClosedIT {
 
         start(FailClosedWorkloads.NONE, QUICK);
         awaitSelected();
+    }
+
+    @Test
+    void a_new_statefulset_fails_closed_and_of_a_partly_annotated_one_only_the_annotated_pod()
+            throws InterruptedException {
+        start(source(FailClosedMode.Protected), Timing.DEFAULT);
+        awaitSelected(cache, queue, lone);
+
+        statefulSet("new", true, 0);
+        statefulSet("mixed", false, 2);
+        pod("mixed-1").patch(PatchContext.of(PatchType.JSON_MERGE), annotation(AutomaticOptIn.ANNOTATION, "true"));
+
+        awaitSelected(
+                cache,
+                queue,
+                lone,
+                new FailClosedWorkload(ground.namespace, "new", true),
+                new FailClosedWorkload(ground.namespace, "mixed-1", false));
+    }
+
+    @Test
+    void while_the_operator_is_down_a_protected_pod_is_neither_deleted_nor_restarted_until_it_has_the_label()
+            throws InterruptedException {
+        stopOperatorBeside(List.of("cache-0", "cache-1", "cache-web-0"));
+
+        try (KubernetesClient person = as("alice")) {
+            var pods = person.pods().inNamespace(ground.namespace);
+            assertFailsClosed(pods.withName("cache-0")::delete);
+            assertFailsClosed(pods.withField("metadata.name", "cache-0")::delete);
+            assertFailsClosed(() -> pods.withName("cache-0")
+                    .patch(
+                            PatchContext.of(PatchType.STRATEGIC_MERGE),
+                            "{\"spec\": {\"containers\": [{\"name\": \"server\", \"image\": \"redis\"}]}}"));
+
+            pods.withName("cache-web-0").delete();
+            pods.withName("cache-1").withGracePeriod(0).delete();
+            pods.withName("cache-0")
+                    .patch(
+                            PatchContext.of(PatchType.JSON_MERGE),
+                            "{\"metadata\": {\"labels\": {\"%s\": \"true\"}}}".formatted(MarkText.DRAINABLE));
+            pods.withName("cache-0").delete();
+        }
+
+        assertEquals(List.of(), staying(List.of("cache-0", "cache-1", "cache-web-0")));
+    }
+
+    @Test
+    void while_the_operator_is_down_kubernetes_itself_still_deletes_protected_pods() throws InterruptedException {
+        String controller = "system:serviceaccount:kube-system:";
+        List<String> users = List.of(
+                "system:node:worker-1",
+                "system:kube-scheduler",
+                "system:kube-controller-manager",
+                controller + "node-controller",
+                controller + "namespace-controller",
+                controller + "generic-garbage-collector",
+                controller + "pod-garbage-collector");
+        statefulSet("many", true, users.size() + 1);
+        List<String> pods = IntStream.rangeClosed(0, users.size())
+                .mapToObj(ordinal -> "many-" + ordinal)
+                .toList();
+        stopOperatorBeside(pods);
+
+        for (int index = 0; index < users.size(); index++) {
+            try (KubernetesClient user = as(users.get(index))) {
+                user.pods()
+                        .inNamespace(ground.namespace)
+                        .withName(pods.get(index))
+                        .delete();
+            }
+        }
+        try (KubernetesClient otherScheduler = as("another-scheduler")) {
+            PodResource victim =
+                    otherScheduler.pods().inNamespace(ground.namespace).withName(pods.getLast());
+            assertFailsClosed(victim::delete);
+            victim.subresource("status")
+                    .patch(
+                            PatchContext.of(PatchType.JSON_MERGE),
+                            "{\"status\": {\"conditions\": [{\"type\": \"DisruptionTarget\", \"status\": \"True\"}]}}");
+            victim.delete();
+        }
+
+        assertEquals(List.of(), staying(pods));
+    }
+
+    /** Makes the pods run, because the webhook sees no deletion of a pod without a worker or an address. */
+    private void stopOperatorBeside(List<String> running) throws InterruptedException {
+        running.forEach(name -> ground.client.raw(
+                "/api/v1/namespaces/" + ground.namespace + "/pods/" + name + "/binding",
+                "POST",
+                "{\"metadata\": {\"name\": \"%s\"}, \"target\": {\"name\": \"elsewhere\"}}".formatted(name)));
+        running.forEach(name -> pod(name)
+                .subresource("status")
+                .patch(
+                        PatchContext.of(PatchType.JSON_MERGE),
+                        "{\"status\": {\"phase\": \"Running\", \"podIP\": \"127.0.0.1\"}}"));
+        Webhook webhook = start(source(FailClosedMode.Protected), QUICK);
+        patiently.until(() -> selected().stream().anyMatch(workload -> workload.has(running.getFirst())));
+        installed.stop(webhook);
+        awaitEviction(running.getFirst(), FAILED);
+    }
+
+    private KubernetesClient as(String user) {
+        return ApiClients.builder()
+                .withConfig(new ConfigBuilder(ground.api.config())
+                        .withImpersonateUsername(user)
+                        .withImpersonateGroups("system:masters")
+                        .withRequestRetryBackoffLimit(0)
+                        .build())
+                .build();
+    }
+
+    private static void assertFailsClosed(Executable request) {
+        String refusal = assertThrows(KubernetesClientException.class, request).getMessage();
+        assertTrue(refusal.contains("failed calling webhook \"deletions.held.redis-maintenance.dev\""), refusal);
+    }
+
+    private List<String> staying(List<String> pods) {
+        return pods.stream()
+                .filter(name -> Optional.ofNullable(pod(name).get())
+                        .filter(pod -> !pod.isMarkedForDeletion())
+                        .isPresent())
+                .toList();
     }
 
     @Test

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import dev.redismaintenance.operator.drains.FailClosedWorkload;
 import dev.redismaintenance.operator.drains.FailClosedWorkloads;
-import java.util.Optional;
+import java.util.List;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
@@ -19,7 +19,7 @@ class FailClosedLoopTest {
     private final Configuration configuration = new Configuration();
 
     private static final class Configuration implements FailClosedConfiguration {
-        private final Optional<JsonNode> first = FailClosedEntriesTest.first("Ignore", 2);
+        private final List<JsonNode> first = FailClosedEntriesTest.first("Ignore", 2);
         private ArrayNode entries = FailClosedEntries.write(first, Set.of());
         private int version;
         private boolean missing;

@@ -64,12 +64,11 @@ class WebhookProcessIT {
     }
 
     @Test
-    void with_the_setting_a_protected_statefulset_fails_closed_from_its_annotation_to_its_deletion(
-            @TempDir Path directory) throws Exception {
+    void by_default_a_protected_statefulset_fails_closed_from_its_annotation_to_its_deletion(@TempDir Path directory)
+            throws Exception {
         try (Ground ground = new Ground(1);
                 InstalledWebhook installed = new InstalledWebhook(ground.api, ground.namespace);
-                OperatorRun operator =
-                        start(ground, installed, directory, Map.of(PREFIX + "FAIL_CLOSED", "Protected"))) {
+                OperatorRun operator = start(ground, installed, directory, Map.of())) {
             var set = ground.client.resource("""
                     apiVersion: apps/v1
                     kind: StatefulSet

@@ -117,7 +117,8 @@ public final class Ground implements AutoCloseable {
 
     /** Of the chart: the ServiceAccount, and what makes it one that may do something in this namespace, and with Kubernetes Nodes. */
     public List<HasMetadata> rights() {
-        return Chart.objects(namespace, "{watchNamespaces: [" + namespace + "], nodeName: { allowed: true }, userRoles: { create: false }}").stream()
+        return Chart.objects(namespace, "{watchNamespaces: [" + namespace + "], nodeName: { allowed: true }, userRoles: { create: false }, "
+                + Chart.MANUAL + "}").stream()
                 .filter(o -> o instanceof ServiceAccount || o.getApiVersion().startsWith("rbac.authorization.k8s.io/")).toList();
     }
 

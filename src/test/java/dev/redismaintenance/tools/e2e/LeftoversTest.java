@@ -7,7 +7,6 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.NodeBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
-import io.fabric8.kubernetes.api.model.admissionregistration.v1.ValidatingWebhookConfigurationBuilder;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -40,19 +39,6 @@ class LeftoversTest {
         assertEquals(
                 List.of("Node worker-1 is cordoned"),
                 Leftovers.of(worker.build()).toList());
-    }
-
-    @Test
-    void the_second_webhook_configuration_counts_only_with_an_entry() {
-        var held = new ValidatingWebhookConfigurationBuilder()
-                .withNewMetadata()
-                .withName("held")
-                .endMetadata();
-        assertEquals(List.of(), Leftovers.of(held.build()).toList());
-        held.addNewWebhook().withName("entry").endWebhook();
-        assertEquals(
-                List.of("ValidatingWebhookConfiguration held has the entry entry"),
-                Leftovers.of(held.build()).toList());
     }
 
     @Test

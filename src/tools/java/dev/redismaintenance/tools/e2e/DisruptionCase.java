@@ -24,6 +24,7 @@ import java.util.function.Consumer;
  */
 @SuppressWarnings("ImmutableEnumChecker") // The steps have no state, and the set is never changed.
 enum DisruptionCase {
+    DEFAULTS(DisruptionSteps::drainUpdateAndDelete, NO_PERSISTENCE, LITTLE_DATA),
     ONE_WORKER(DisruptionSteps::drainOne),
     DRAINS(DisruptionSteps::drainInTurn),
     SHARED_WORKER(DisruptionSteps::drainOne, NO_PERSISTENCE, SHARD_ON_ONE_WORKER),
@@ -39,6 +40,7 @@ enum DisruptionCase {
     CORDONS(DisruptionSteps::cordonTwo),
     ALL_CORDONED(DisruptionSteps::cordonAllAndDrain),
     OPERATOR_DRAINED(DisruptionSteps::drainBothOperatorPods, NO_PERSISTENCE),
+    OPERATOR_FROZEN(DisruptionSteps::disruptWhileFrozen, NO_PERSISTENCE, LITTLE_DATA),
     OPERATOR_STOPPED(DisruptionSteps::drainWithoutOperator),
     SCALE_DOWN(DisruptionSteps::scaleDownAndUp, LAST_POD_PRIMARY),
     DELETION(DisruptionSteps::deletePrimary),
@@ -47,6 +49,7 @@ enum DisruptionCase {
     HOOK_OPERATOR_STOPPED(DisruptionSteps::drainWithoutOperator, NO_PERSISTENCE),
     EXPIRY(DisruptionSteps::evictOnce),
     NO_ROOM(DisruptionSteps::evictWithoutRoom, NO_PERSISTENCE, Variation.NO_REPLICAS),
+    NAMESPACE_DELETED(DisruptionSteps::deleteOperatorNamespace),
     UNINSTALL(DisruptionSteps::uninstall);
 
     private final Consumer<DisruptionSteps> steps;
@@ -107,16 +110,21 @@ enum DisruptionCase {
 
     /**
      * Returns the Helm values for the operator. Some cases wait until the operator gives up on an eviction that nobody
-     * retries, so they shorten that wait to 30 seconds.
+     * retries, so they shorten that wait to 30 seconds. Others need pods at rest to fail open.
      */
     String chartValues() {
-        return "automatic: { enabled: true, webhook: { enabled: true%s } }\n"
-                .formatted(this == EXPIRY || this == NO_ROOM ? ", requestSeconds: 30" : "");
+        return switch (this) {
+            case EXPIRY, NO_ROOM -> "automatic: { webhook: { requestSeconds: 30 } }\n";
+            case OPERATOR_STOPPED, HOOK_OPERATOR_STOPPED -> "automatic: { webhook: { failClosed: Held } }\n";
+            default -> Installation.DEFAULTS;
+        };
     }
 
     List<Requirement> requirements() {
         return switch (this) {
-            case ONE_WORKER,
+            case DEFAULTS,
+                    OPERATOR_FROZEN,
+                    ONE_WORKER,
                     DRAINS,
                     SHARED_WORKER,
                     NO_REPLICAS,
@@ -137,7 +145,7 @@ enum DisruptionCase {
             case DRY_RUN, CORDONS ->
                 List.of(NOTHING_LOST, NO_FAILED_REQUEST, ROLES_AS_BEFORE, NO_RESTART, NO_MAINTENANCE, NO_FAILOVER);
             case HOOK_OPERATOR_STOPPED -> List.of(NOTHING_LOST, NO_FAILED_REQUEST, NO_MAINTENANCE);
-            case OPERATOR_STOPPED, UNINSTALL -> List.of(NO_MAINTENANCE);
+            case OPERATOR_STOPPED, NAMESPACE_DELETED, UNINSTALL -> List.of(NO_MAINTENANCE);
         };
     }
 

@@ -72,7 +72,7 @@ final class DisruptionScenario {
         long epoch = cluster.epoch();
         TrafficPod traffic = TrafficPod.start(options, RollingCluster.client(servers, workers), megabytes);
         try (ClusterWatch watch = new ClusterWatch(client, servers)) {
-            DisruptionSteps steps = new DisruptionSteps(cluster, watch, operator, installation);
+            DisruptionSteps steps = new DisruptionSteps(cluster, watch, operator, installation, options.power());
             // The picture begins with a few seconds of undisturbed writes, so the case waits for these writes.
             traffic.awaitWrites((long) WritesChart.SECONDS_BEFORE * options.operations() / 2);
             Instant disrupted = Instant.now();

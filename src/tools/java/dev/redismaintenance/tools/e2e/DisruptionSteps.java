@@ -1,6 +1,7 @@
 package dev.redismaintenance.tools.e2e;
 
 import dev.redismaintenance.ground.Waiting;
+import io.fabric8.kubernetes.client.readiness.Readiness;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,15 +29,22 @@ final class DisruptionSteps {
     private final ClusterWatch watch;
     private final OperatorPods operator;
     private final Installation installation;
+    private final OperatorFaults faults;
     private final List<String> workers;
     private final String first;
     private final List<DisruptionResult.Timed> timed = new ArrayList<>();
 
-    DisruptionSteps(SampleCluster cluster, ClusterWatch watch, OperatorPods operator, Installation installation) {
+    DisruptionSteps(
+            SampleCluster cluster,
+            ClusterWatch watch,
+            OperatorPods operator,
+            Installation installation,
+            Optional<String> power) {
         this.cluster = cluster;
         this.watch = watch;
         this.operator = operator;
         this.installation = installation;
+        this.faults = new OperatorFaults(operator, power);
         this.workers = operator.workers();
         this.first = workers.get(0);
     }
@@ -45,13 +53,69 @@ final class DisruptionSteps {
         return List.copyOf(timed);
     }
 
+    /** The drained worker has an operator pod, which must not need the flag for local data. */
+    void drainUpdateAndDelete() {
+        drain(operatorWorkers().getFirst(), "--delete-emptydir-data=false");
+        awaitRest();
+        restart();
+        awaitRest();
+        deletePrimary();
+        awaitRest();
+        List<String> warnings = operator.warnings();
+        require(warnings.isEmpty(), "the operator has warned: " + warnings);
+    }
+
+    /** The drained worker has no operator pod, because the successor of an evicted one would answer. */
+    void disruptWhileFrozen() {
+        List<String> taken = operatorWorkers();
+        String worker =
+                workers.stream().filter(one -> !taken.contains(one)).findFirst().orElseThrow();
+        String primary = cluster.primaryOn(worker);
+        String other = "other-application";
+        kubectl(
+                "run",
+                other,
+                "--image=localhost/pause:1",
+                "--overrides={\"spec\":{\"nodeName\":\"%s\",\"terminationGracePeriodSeconds\":1}}".formatted(worker));
+        kubectl("wait", "--for=condition=Ready", "pod/" + other, "--timeout=60s");
+        faults.whileBothFrozen(() -> {
+            // The other application's pod has no controller, so kubectl evicts it only with --force.
+            HeldWebhook.requireFailure("drain", worker, "--ignore-daemonsets", "--force", "--timeout=60s");
+            require(Kube.in("get", "pod", other, "--ignore-not-found").isBlank(), "the drain has left " + other);
+            HeldWebhook.requireFailure("delete", "pod", primary, "--wait=false");
+            kubectl("rollout", "restart", SampleCluster.STATEFUL_SET);
+            await(
+                    "a failed call of the StatefulSet controller",
+                    () -> Kube.in("get", "events", "--field-selector=reason=FailedDelete")
+                            .contains(HeldWebhook.FAILED_CALL));
+            require(
+                    watch.restarts() == 0 && cluster.servers().pods().stream().allMatch(PodStops::running),
+                    "a protected pod has stopped while the operator was frozen");
+        });
+        await("an answer of the webhook", () -> operator.pods().stream().allMatch(Readiness::isPodReady));
+        Drain.untilFinished(worker, Drain.LONG);
+        Kube.typed("uncordon", worker);
+        kubectl("rollout", "status", SampleCluster.STATEFUL_SET, "--timeout=" + UPDATE_TIMEOUT.toSeconds() + "s");
+    }
+
+    private List<String> operatorWorkers() {
+        return operator.pods().stream()
+                .map(pod -> pod.getSpec().getNodeName())
+                .filter(workers::contains)
+                .toList();
+    }
+
+    private void awaitRest() {
+        watch.awaitNoMaintenance();
+        cluster.servers().awaitContainers();
+        cluster.servers().settled();
+        Installation.awaitReady();
+    }
+
     void drainInTurn() {
         for (String worker : workers) {
             drain(worker);
-            watch.awaitNoMaintenance();
-            cluster.servers().awaitContainers();
-            cluster.servers().settled();
-            Installation.awaitReady();
+            awaitRest();
         }
     }
 
@@ -186,16 +250,28 @@ final class DisruptionSteps {
         kubectl("scale", SampleCluster.STATEFUL_SET, "--replicas=6");
     }
 
+    void deleteOperatorNamespace() {
+        await("pods that fail closed", () -> HeldWebhook.selects(operator.client()));
+        installation.deleteNamespace();
+        HeldWebhook.requireFailure("drain", first, "--ignore-daemonsets", "--timeout=60s");
+        HeldWebhook.deleteBoth();
+        require(drain(first).attempts() == 1, "an eviction was refused without the webhook");
+        cluster.servers().awaitContainers();
+        cluster.servers().settled();
+        // Only a release can remove the cluster-wide objects that are left.
+        installation.use(Installation.DEFAULTS);
+    }
+
     void uninstall() {
-        require(!Installation.webhooks().isBlank(), "the chart has installed no webhook");
+        await("pods that fail closed", () -> HeldWebhook.selects(operator.client()));
         installation.uninstall();
         require(Installation.webhooks().isBlank(), "uninstalling has left " + Installation.webhooks());
         require(drain(first).attempts() == 1, "an eviction was refused after uninstalling");
     }
 
-    private Drain drain(String worker) {
+    private Drain drain(String worker, String... options) {
         long began = System.nanoTime();
-        Drain drain = Drain.of(worker, Drain.LONG);
+        Drain drain = Drain.of(worker, Drain.LONG, options);
         timed.add(new DisruptionResult.Timed(since(began), Optional.of(drain.attempts())));
         require(drain.finished(), "the drain of " + worker + " has timed out");
         Kube.typed("uncordon", worker);

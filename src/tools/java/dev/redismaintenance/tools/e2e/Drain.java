@@ -20,9 +20,9 @@ record Drain(boolean finished, int attempts) {
     /** The timeout for automatic drains, which may have to wait for other maintenances. */
     static final Duration LONG = Duration.ofMinutes(5);
 
-    static Drain of(String machine, Duration atMost) {
+    static Drain of(String machine, Duration atMost, String... options) {
         try {
-            return parse(true, kubectl(machine, atMost));
+            return parse(true, kubectl(machine, atMost, options));
         } catch (IllegalStateException e) {
             Cli.say("# %s", e.getMessage());
             return parse(false, e.getMessage());

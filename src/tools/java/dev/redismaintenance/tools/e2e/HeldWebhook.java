@@ -4,14 +4,14 @@ import dev.redismaintenance.chart.Chart;
 import io.fabric8.kubernetes.api.model.admissionregistration.v1.ValidatingWebhookConfiguration;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.time.Duration;
-import java.util.Optional;
 
 /**
- * The operator's second ValidatingWebhookConfiguration. It has entries for the held pods, so that the API server
+ * The operator's second ValidatingWebhookConfiguration. It has entries for the protected pods, so that the API server
  * refuses to stop these pods when a call of the webhook fails.
  */
 final class HeldWebhook {
     static final String NAME = Chart.NAME + "-webhook-held";
+    static final String FAILED_CALL = "held.redis-maintenance.dev\": failed to call webhook";
     /**
      * How long to wait after the first refused eviction until the pod is safe from a webhook outage. The operator needs
      * about a second to add the pod to the configuration that fails closed.
@@ -20,10 +20,33 @@ final class HeldWebhook {
 
     private HeldWebhook() {}
 
-    static Optional<ValidatingWebhookConfiguration> configuration(KubernetesClient client) {
-        return Optional.ofNullable(client.resources(ValidatingWebhookConfiguration.class)
+    static boolean selects(KubernetesClient client) {
+        return !client.resources(ValidatingWebhookConfiguration.class)
                 .withName(NAME)
-                .get());
+                .require()
+                .getWebhooks()
+                .isEmpty();
+    }
+
+    /** Runs kubectl in the namespace of the servers, and fails unless it ends with a failed call of these entries. */
+    static void requireFailure(String... arguments) {
+        Cli.say("$ kubectl %s", String.join(" ", arguments));
+        try {
+            Kube.in(arguments);
+        } catch (IllegalStateException e) {
+            if (!e.getMessage().contains(FAILED_CALL)) {
+                throw e;
+            }
+            Cli.say("# the call of the webhook has failed, and the request with it");
+            return;
+        }
+        throw new IllegalStateException(
+                "kubectl " + String.join(" ", arguments) + " has passed although no operator answered");
+    }
+
+    /** Runs the documented command for an operator whose namespace was deleted. */
+    static void deleteBoth() {
+        Kube.typed("delete", "validatingwebhookconfiguration", Chart.NAME + "-webhook", NAME);
     }
 
     /**

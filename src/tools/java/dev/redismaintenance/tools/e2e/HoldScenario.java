@@ -25,7 +25,7 @@ final class HoldScenario {
     }
 
     List<Result> run(List<HoldCase> cases, Installation installation) {
-        installation.use("automatic: { enabled: true, webhook: { enabled: true } }\n");
+        installation.use(Installation.DEFAULTS);
         ExecutorService threads = Executors.newFixedThreadPool(AT_ONCE);
         try (MaintenanceHistory history = new MaintenanceHistory(client)) {
             List<CompletableFuture<Result>> running = cases.stream()

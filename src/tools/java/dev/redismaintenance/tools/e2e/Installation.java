@@ -21,8 +21,10 @@ final class Installation implements AutoCloseable {
     static final String WITHOUT_WEBHOOK = """
             watchNamespaces: [%s]
             nodeName: { allowed: true }
-            automatic: { enabled: true }
+            automatic: { webhook: { enabled: false } }
             """.formatted(Kube.NAMESPACE);
+    /** No value but the image. */
+    static final String DEFAULTS = "";
     private static final String RELEASE = Chart.NAME;
 
     private final Thread atExit = new Thread(this::remove, "e2e-exit");
@@ -113,6 +115,12 @@ final class Installation implements AutoCloseable {
         Kube.ctl("--namespace", NAMESPACE, "wait", "--for=delete", "pod", "--all", "--timeout=60s");
     }
 
+    /** Deletes the operator's namespace, and with it Helm's record of the release. The next installation adopts what is left. */
+    void deleteNamespace() {
+        Kube.typed("delete", "namespace", NAMESPACE, "--timeout=120s");
+        installed = Optional.empty();
+    }
+
     /** Returns the names of the chart's webhook configurations. */
     static String webhooks() {
         return Kube.ctl("get", "validatingwebhookconfigurations", "--selector", "app.kubernetes.io/name=" + Chart.NAME, "-o", "name");
@@ -144,7 +152,6 @@ final class Installation implements AutoCloseable {
     private static String withImage(String chosen, String image) {
         int colon = image.lastIndexOf(':');
         return chosen + """
-                crds: { keep: false }
                 image: { repository: "%s", tag: "%s" }
                 """.formatted(image.substring(0, colon), image.substring(colon + 1));
     }
@@ -212,6 +219,7 @@ final class Installation implements AutoCloseable {
                 Kube.in("wait", "--for=delete", DEFINITION, "--all", "--timeout=60s");
             }
             uninstallRelease();
+            Kube.ctl("delete", "customresourcedefinitions", DEFINITION, "--ignore-not-found", "--timeout=60s");
         } catch (IOException | IllegalStateException e) {
             Cli.say("# %s", e.getMessage());
         } catch (InterruptedException e) {

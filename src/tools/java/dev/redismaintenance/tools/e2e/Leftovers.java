@@ -5,7 +5,6 @@ import dev.redismaintenance.kubernetes.pod.AtRiskLabel;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
-import io.fabric8.kubernetes.api.model.admissionregistration.v1.ValidatingWebhookConfiguration;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,19 +30,15 @@ final class Leftovers {
                 .getItems());
         objects.addAll(client.pods().inNamespace(Kube.NAMESPACE).list().getItems());
         objects.addAll(client.nodes().list().getItems());
-        HeldWebhook.configuration(client).ifPresent(objects::add);
         return objects.stream().flatMap(Leftovers::of).toList();
     }
 
     /**
-     * Describes what the operator has left on this object. For pods, Nodes and webhook configurations, that means the
+     * Describes what the operator has left on this object. For pods and Nodes, that means the
      * operator's marks, such as labels. Any other object should not exist at all.
      */
     static Stream<String> of(HasMetadata object) {
         String name = object.getKind() + " " + object.getMetadata().getName();
-        if (object instanceof ValidatingWebhookConfiguration held) {
-            return held.getWebhooks().stream().map(entry -> name + " has the entry " + entry.getName());
-        }
         if (object instanceof Node node && Boolean.TRUE.equals(node.getSpec().getUnschedulable())) {
             return Stream.of(name + " is cordoned");
         }

@@ -22,6 +22,10 @@ record OperatorFaults(OperatorPods operator, Optional<String> power) {
         }
     }
 
+    void whileBothFrozen(Runnable meanwhile) {
+        whileFrozen(0, () -> whileFrozen(1, meanwhile));
+    }
+
     void kill(int index) {
         signal(pod(index), "SIGKILL");
     }

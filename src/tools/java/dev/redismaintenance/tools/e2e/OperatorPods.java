@@ -68,6 +68,14 @@ record OperatorPods(KubernetesClient client, List<String> workers) {
         }
     }
 
+    /** Returns the warning events that the operator has created, in any namespace. */
+    List<String> warnings() {
+        return client.v1().events().inAnyNamespace().withField("type", "Warning").list().getItems().stream()
+                .filter(event -> Chart.NAME.equals(event.getSource().getComponent()))
+                .map(event -> event.getReason() + ": " + event.getMessage())
+                .toList();
+    }
+
     List<Pod> pods() {
         return client.pods().inNamespace(Installation.NAMESPACE).withLabelSelector(SELECTOR).list().getItems().stream()
                 .filter(pod -> pod.getMetadata().getDeletionTimestamp() == null)

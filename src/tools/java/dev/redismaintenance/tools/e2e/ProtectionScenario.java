@@ -87,9 +87,9 @@ final class ProtectionScenario {
 
     private void withoutWebhook() {
         whole.protect();
-        installation.use("");
+        installation.use(Chart.MANUAL + "\n");
         awaitEvent(whole.name, "NotProtected", "automatic.enabled=true");
-        installation.use("automatic: { enabled: true }\n");
+        installation.use(Chart.NO_WEBHOOK + "\n");
         await(whole, LATER, "False NoWebhookOrBudget, True AllWorkersDrainable");
         Kube.apply("""
                 {apiVersion: policy/v1, kind: PodDisruptionBudget, metadata: {name: closed}, spec: {minAvailable: "100%", selector: {

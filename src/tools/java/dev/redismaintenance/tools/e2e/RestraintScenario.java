@@ -13,11 +13,6 @@ import java.util.stream.Collectors;
  * cordon a worker.
  */
 record RestraintScenario(KubernetesClient client, Installation installation) {
-    private static final String VALUES = """
-            automatic: { enabled: true, webhook: { enabled: true } }
-            nodeName: { allowed: true }
-            """;
-
     /** @param failure empty if the case has passed */
     record Result(RestraintCase restraintCase, Duration took, Optional<String> failure) {}
 
@@ -37,7 +32,7 @@ record RestraintScenario(KubernetesClient client, Installation installation) {
     }
 
     private Result run(RestraintCase restraintCase, List<String> workers) {
-        installation.use(VALUES);
+        installation.use(Installation.DEFAULTS);
         Instant began = Instant.now();
         RestraintCluster cluster = new RestraintCluster(client, restraintCase.text());
         Optional<String> failure;

@@ -34,7 +34,7 @@ final class SoakScenario {
 
     SoakReport run() {
         Cli.say("# make soak SEED=%d EVENTS=%d", options.seed(), options.events());
-        installation.use("automatic: { enabled: true, webhook: { enabled: true } }\n");
+        installation.use(Installation.DEFAULTS);
         OperatorPods operator = new OperatorPods(client, workers);
         try {
             operator.spread();

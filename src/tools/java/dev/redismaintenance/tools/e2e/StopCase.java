@@ -51,8 +51,7 @@ enum StopCase {
     }
 
     String chartValues() {
-        return "automatic: { enabled: true, webhook: { enabled: true } }\n"
-                + (this == LIMITED_CPU ? "resources: { limits: { cpu: 200m } }\n" : "");
+        return this == LIMITED_CPU ? "resources: { limits: { cpu: 200m } }\n" : Installation.DEFAULTS;
     }
 
     /** Returns the name in {@code E2E_STOP_CASES}. */

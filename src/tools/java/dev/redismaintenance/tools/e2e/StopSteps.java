@@ -187,17 +187,15 @@ record StopSteps(
         }
     }
 
-    /** Deletes a replica, because a primary can get no handover while the operator is frozen. */
+    /** The deletion fails closed until the pod has the label. It is a replica, because a primary would get no handover. */
     Outcome deleteWhileFrozen() {
         String replica = cluster.replicaOf(primary());
-        OperatorFaults faults = new OperatorFaults(operator, power);
         AtomicReference<Outcome> outcome = new AtomicReference<>();
-        faults.whileFrozen(
-                0,
-                () -> faults.whileFrozen(
-                        1,
-                        () -> outcome.set(delayed(
-                                "`kubectl delete pod --wait=false`", "delete", "pod", replica, "--wait=false"))));
+        new OperatorFaults(operator, power).whileBothFrozen(() -> {
+            HeldWebhook.requireFailure("delete", "pod", replica, "--wait=false");
+            kubectl("label", "pod", replica, "redis-maintenance.dev/drainable=true");
+            outcome.set(delayed("`kubectl delete pod --wait=false`", "delete", "pod", replica, "--wait=false"));
+        });
         awaitRestarts(1);
         return outcome.get();
     }

@@ -49,7 +49,7 @@ class AutomaticDrainIT {
      * pod becomes the leader ({@code leaseDuration}). Both times are therefore shorter than their defaults.
      */
     private static final String VALUES = """
-            automatic: { enabled: true, cordonSeconds: 1 }
+            automatic: { enabled: true, cordonSeconds: 1, webhook: { enabled: false } }
             operator: { leaseDuration: 6s }
             drainBudgets: [{ name: cache, namespace: %s, matchLabels: { app: cache } }]
             """;
@@ -112,7 +112,8 @@ class AutomaticDrainIT {
     void each_cordon_creates_one_maintenance_although_two_operator_pods_run() throws IOException {
         try (Ground ground = new Ground();
                 RedisCluster cluster = annotatedCluster(ground);
-                ChartRelease release = new ChartRelease(ground, "automatic: { enabled: true, cordonSeconds: 0 }\n");
+                ChartRelease release =
+                        new ChartRelease(ground, "automatic: { cordonSeconds: 0, webhook: { enabled: false } }\n");
                 SharedIndexInformer<NodeMaintenance> informer = ground.client
                         .resources(NodeMaintenance.class)
                         .inNamespace(ground.namespace)

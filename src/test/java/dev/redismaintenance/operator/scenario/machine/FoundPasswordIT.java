@@ -59,7 +59,8 @@ class FoundPasswordIT {
                         .layout("worker-1", NODE, "worker-3", "worker-3", "worker-1", NODE)
                         .pods(pod -> automatic(source.equals(BY_FILE) ? withFile(pod) : pod))
                         .create();
-                ChartRelease release = new ChartRelease(ground, "automatic: { enabled: true, cordonSeconds: 0 }\n")) {
+                ChartRelease release =
+                        new ChartRelease(ground, "automatic: { cordonSeconds: 0, webhook: { enabled: false } }\n")) {
             release.install();
             Maintenances maintenances = new Maintenances(ground.client, ground.namespace);
             Placement before = cluster.placement();

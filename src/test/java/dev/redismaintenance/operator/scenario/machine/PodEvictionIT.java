@@ -271,7 +271,8 @@ class PodEvictionIT {
         apply(
                 Chart.objects(
                         ground.namespace,
-                        "{watchNamespaces: [" + ground.namespace + "], userRoles: { create: false }}"),
+                        "{watchNamespaces: [" + ground.namespace + "], userRoles: { create: false }, " + Chart.MANUAL
+                                + "}"),
                 false);
         try {
             Map<String, Executable> calls = Map.of(

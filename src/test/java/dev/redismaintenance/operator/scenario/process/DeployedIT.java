@@ -54,7 +54,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class DeployedIT {
 
     @ParameterizedTest
-    @CsvSource({"valkey:9.1, '{}', everywhere", "redis:7.0, 'watchNamespaces: [%s, %s-b, %s-gone]', nowhere else"})
+    @CsvSource({"valkey:9.1, '', everywhere", "redis:7.0, 'watchNamespaces: [%s, %s-b, %s-gone]', nowhere else"})
     void it_serves_the_namespaces_that_the_chart_names_with_the_rights_that_the_chart_gives(String image, String values, String reach) throws Exception {
         assertTrue(OperatorProcess.available(), "the operator is not packaged: mvn package");
         try (Ground ground = new Ground();
@@ -64,7 +64,7 @@ class DeployedIT {
             for (String name : List.of(home, ground.namespace + "-b")) {
                 ground.client.resource(new NamespaceBuilder().withNewMetadata().withName(name).endMetadata().build()).create();
             }
-            List<HasMetadata> objects = Chart.objects(home, values.replace("%s", ground.namespace));
+            List<HasMetadata> objects = Chart.objects(home, Chart.MANUAL + "\n" + values.replace("%s", ground.namespace));
             // a namespace that was deleted has taken its Role with it
             List<HasMetadata> rights = objects.stream().filter(o -> o instanceof ServiceAccount || o.getApiVersion().startsWith("rbac."))
                     .filter(o -> !(ground.namespace + "-gone").equals(o.getMetadata().getNamespace())).toList();

@@ -25,7 +25,8 @@ record KubernetesCluster(
         OperatorUnderTest operator)
         implements AutoCloseable {
     static final String NAMESPACE = "cache";
-    static final String VALUES = "nodeName: { allowed: true }, automatic: { enabled: true }";
+    static final String VALUES =
+            "nodeName: { allowed: true }, automatic: { enabled: true, webhook: { enabled: false } }";
     private static final String WITH_HEAP_OPTION =
             "{ " + VALUES + ", operator: { extraEnv: [{ name: JAVA_TOOL_OPTIONS, value: '" + Heap.OPTION + "' }] } }";
     static final String MAINTENANCE = "reboot";

@@ -26,7 +26,7 @@ final class OperatorPage {
             - Measured: %s
             - Machine: %s; %s
 
-            The operator has the chart's default values, so it watches all namespaces. The servers run %s. The audit log of the API server
+            The operator runs without automatic maintenance, and watches all namespaces. The servers run %s. The audit log of the API server
             counts the operator's requests, and every verb but get, list and watch counts as a write. Memory and CPU time come from the
             kernel (`VmRSS`, `VmHWM`, `utime` and `stime`). The benchmark runs with these numbers of `NodeMaintenance` resources:
 

@@ -42,9 +42,9 @@ final class OperatorUnderTest {
     private final String javaOptions = JavaOptions.within(MemoryLimit.ofChart());
     private final Map<String, String> environment = new HashMap<>(Map.of("JDK_JAVA_OPTIONS", javaOptions));
 
-    /** With no value of the chart set. */
+    /** For manual maintenances only. */
     OperatorUnderTest(ControlPlane api, KubernetesClient client) throws IOException {
-        this(api, client, "{}", image(), UNPACKED);
+        this(api, client, Chart.MANUAL, image(), UNPACKED);
     }
 
     /**
