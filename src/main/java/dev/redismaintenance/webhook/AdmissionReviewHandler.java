@@ -28,7 +28,7 @@ final class AdmissionReviewHandler {
     }
 
     /** @param timeout how long the API server waits for the response */
-    CompletableFuture<WebhookHttpResponse> answer(byte[] body, Duration timeout) {
+    CompletableFuture<WebhookHttpResponse> answer(byte[] body, Duration timeout, TokenScope scope) {
         AdmissionRequest request;
         try {
             request = AdmissionRequest.parse(body);
@@ -41,6 +41,7 @@ final class AdmissionReviewHandler {
                     WebhookHttpResponse.error(Outcome.Malformed, HttpURLConnection.HTTP_BAD_REQUEST, message));
         }
         return request.disruption(ownNamespace)
+                .map(disruption -> scope == TokenScope.FULL ? disruption : disruption.asCheckOnly())
                 .map(disruption -> judge(request, disruption, patience(disruption, timeout)))
                 .orElseGet(() -> CompletableFuture.completedFuture(
                         WebhookHttpResponse.review(request.uid(), AdmissionResponse.allowed())));

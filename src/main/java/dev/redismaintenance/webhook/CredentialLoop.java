@@ -111,7 +111,7 @@ final class CredentialLoop {
             // URL only if that token comes from its own key. Otherwise it could overwrite a newer one.
             boolean own = registered.stream()
                     .allMatch(entry ->
-                            served.accepts(entry.path(), now, settings.timing().tokenPeriod()));
+                            served.accepts(TokenScope.FULL, entry.path(), now, settings.timing().tokenPeriod()));
             if (own
                     && !served.renewing()
                     && planner.register(served, registered, now).orElse(null) instanceof Register step) {

@@ -129,6 +129,9 @@ final class FailClosedEntries {
         boolean deletions = original.path("name").asText().equals(DELETIONS);
         ObjectNode entry = original.deepCopy();
         entry.put("name", prefix + (deletions ? "deletions." : "") + NAME).put("failurePolicy", "Fail");
+        if (entry.at("/clientConfig/service") instanceof ObjectNode service && service.has("path")) {
+            service.put("path", TokenScope.CHECK_ONLY.pathFor(service.get("path").asText()));
+        }
         ArrayNode conditions = entry.withArrayProperty(CONDITIONS);
         if (deletions) {
             conditions

@@ -55,11 +55,11 @@ record TokenKey(String hex) {
      * Returns whether the path is the token of the present, the previous or the next period. The API server may still
      * use the previous token, and an operator pod whose clock is ahead may already have registered the next token.
      */
-    boolean accepts(String path, Instant now, Duration period) {
+    boolean accepts(TokenScope scope, String path, Instant now, Duration period) {
         byte[] shown = path.getBytes(StandardCharsets.UTF_8);
         boolean accepted = false;
         for (int offset = -1; offset <= 1; offset++) {
-            String expected = path(now.plus(period.multipliedBy(offset)), period);
+            String expected = scope.pathFor(path(now.plus(period.multipliedBy(offset)), period));
             accepted |= MessageDigest.isEqual(expected.getBytes(StandardCharsets.UTF_8), shown);
         }
         return accepted;

@@ -53,8 +53,15 @@ record WebhookCredentials(
         return all().stream().flatMap(credential -> credential.certificate().stream());
     }
 
-    boolean accepts(String path, Instant now, Duration tokenPeriod) {
-        return all().stream().anyMatch(credential -> credential.tokenKey().accepts(path, now, tokenPeriod));
+    /** Returns what the token in this path allows, or empty if it is not valid. */
+    Optional<TokenScope> scopeOf(String path, Instant now, Duration tokenPeriod) {
+        return Stream.of(TokenScope.values())
+                .filter(scope -> accepts(scope, path, now, tokenPeriod))
+                .findFirst();
+    }
+
+    boolean accepts(TokenScope scope, String path, Instant now, Duration tokenPeriod) {
+        return all().stream().anyMatch(credential -> credential.tokenKey().accepts(scope, path, now, tokenPeriod));
     }
 
     /**

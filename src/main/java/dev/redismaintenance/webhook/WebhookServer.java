@@ -168,7 +168,8 @@ final class WebhookServer implements CredentialLoop.Server, AutoCloseable {
             return;
         }
         String path = Optional.ofNullable(request.path()).orElse("");
-        if (!credentials.accepts(path, clock.instant(), settings.timing().tokenPeriod())) {
+        Optional<TokenScope> scope = credentials.scopeOf(path, clock.instant(), settings.timing().tokenPeriod());
+        if (scope.isEmpty()) {
             // The path is not logged, because it may be a token that another operator pod accepts.
             warn("the webhook refused a request without a valid token from " + request.remoteAddress());
             String message = "Only the API server may call this webhook. The path holds no valid token.";
@@ -184,11 +185,11 @@ final class WebhookServer implements CredentialLoop.Server, AutoCloseable {
                     false);
         } else {
             connections.callBegan(request.connection());
-            read(request);
+            read(request, scope.get());
         }
     }
 
-    private void read(HttpServerRequest request) {
+    private void read(HttpServerRequest request, TokenScope scope) {
         Buffer body = Buffer.buffer();
         long deadline = vertx.setTimer(
                 longestCall.toMillis(), timer -> request.connection().close());
@@ -198,7 +199,7 @@ final class WebhookServer implements CredentialLoop.Server, AutoCloseable {
             bufferedBytes -= body.length();
             if (received.succeeded() && !request.response().ended()) {
                 Future.fromCompletionStage(
-                                reviewer.answer(body.getBytes(), timeout(request)), vertx.getOrCreateContext())
+                                reviewer.answer(body.getBytes(), timeout(request), scope), vertx.getOrCreateContext())
                         .onSuccess(answer -> send(request, answer, !leaving && connections.keep(request.connection())));
             }
         });

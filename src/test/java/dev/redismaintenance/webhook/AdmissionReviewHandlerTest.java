@@ -33,7 +33,7 @@ class AdmissionReviewHandlerTest {
                     return Optional.of(CAUSE);
                 }),
                 "home");
-        return reviewer.answer(body.getBytes(StandardCharsets.UTF_8), Duration.ofSeconds(1))
+        return reviewer.answer(body.getBytes(StandardCharsets.UTF_8), Duration.ofSeconds(1), TokenScope.FULL)
                 .join();
     }
 
@@ -137,7 +137,7 @@ class AdmissionReviewHandlerTest {
                 }),
                 "home");
 
-        WebhookHttpResponse answer = broken.answer(EVICTION.getBytes(StandardCharsets.UTF_8), Duration.ofSeconds(1))
+        WebhookHttpResponse answer = broken.answer(EVICTION.getBytes(StandardCharsets.UTF_8), Duration.ofSeconds(1), TokenScope.FULL)
                 .join();
 
         assertEquals(500, answer.status());

@@ -102,7 +102,7 @@ class CredentialPlannerTest {
                         served.current().flatMap(WebhookCredential::certificate).orElseThrow();
                 return call.bundle().contains(certificate.pem())
                         && certificate.defect(SETTINGS.dnsName(), now).isEmpty()
-                        && served.accepts(call.path(), clock(), TIMING.tokenPeriod());
+                        && served.accepts(TokenScope.FULL, call.path(), clock(), TIMING.tokenPeriod());
             }
         }
 

@@ -34,7 +34,7 @@ class DelayedRequestsTest {
                     return CompletableFuture.completedFuture(AdmissionResponse.warning("no handover"));
                 },
                 "home");
-        WebhookHttpResponse answer = reviewer.answer(review.getBytes(StandardCharsets.UTF_8), Duration.ofSeconds(9))
+        WebhookHttpResponse answer = reviewer.answer(review.getBytes(StandardCharsets.UTF_8), Duration.ofSeconds(9), TokenScope.FULL)
                 .join();
         return new JsonObject(answer.json()).getJsonObject("response");
     }
@@ -133,7 +133,7 @@ class DelayedRequestsTest {
                 "home");
         String review = Reviews.deletion("cache", name, "alice", "{\"metadata\":{\"name\":\"cache-0\"}}");
 
-        String answer = reviewer.answer(review.getBytes(StandardCharsets.UTF_8), Duration.ofSeconds(9))
+        String answer = reviewer.answer(review.getBytes(StandardCharsets.UTF_8), Duration.ofSeconds(9), TokenScope.FULL)
                 .join()
                 .json();
 

@@ -8,7 +8,10 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.redismaintenance.operator.drains.FailClosedWorkload;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -40,6 +43,22 @@ class FailClosedEntriesTest {
                 "(request.namespace + '/' + request.name).matches('^(ns/cache-[0-9]+|ns/lone[.]pod)$')",
                 entries.at("/0/matchConditions/2/expression").asText());
         assertEquals(TWO, FailClosedEntries.read(entries));
+    }
+
+    @Test
+    void the_token_that_a_failed_call_shows_is_good_only_for_checks() {
+        TokenKey key = TokenKey.random();
+        Duration period = Duration.ofMinutes(10);
+        String path = key.path(Instant.EPOCH, period);
+        List<JsonNode> first = first("Ignore", 0);
+        first.getFirst().withObject("/clientConfig/service").put("path", path);
+
+        String shown = FailClosedEntries.write(first, TWO).at("/0/clientConfig/service/path").asText();
+
+        WebhookCredentials credentials = WebhookCredentials.of(new WebhookCredential(key, Optional.empty()));
+        assertEquals(Optional.of(TokenScope.FULL), credentials.scopeOf(path, Instant.EPOCH, period));
+        assertEquals(Optional.of(TokenScope.CHECK_ONLY), credentials.scopeOf(shown, Instant.EPOCH, period));
+        assertEquals(Optional.empty(), credentials.scopeOf(shown, Instant.EPOCH.plus(period.multipliedBy(2)), period));
     }
 
     @Test

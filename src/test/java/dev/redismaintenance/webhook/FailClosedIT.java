@@ -450,7 +450,9 @@ class FailClosedIT {
             assertEquals(DryRunEvictionResult.Answer.HELD_BY_WEBHOOK, probe("cache-0"));
             WebhookClientConfig copy =
                     installed.second().get().getWebhooks().get(0).getClientConfig();
-            return copy.equals(installed.clientConfig())
+            WebhookClientConfig first = installed.clientConfig();
+            first.getService().setPath(TokenScope.CHECK_ONLY.pathFor(first.getService().getPath()));
+            return copy.equals(first)
                     && !CredentialSecretCodec.decode(copy.getCaBundle()).contains(certificate);
         });
         installed.configuration().delete();

@@ -149,18 +149,24 @@ public record DeletionCheck(
                 onceRecorded(
                         request, s, maintenance, new DeletionFinding(withoutHandover(request, cause), Awaited.NOTHING));
             case DeletionVerdict.KeysStay kept -> {
-                maintenance.keep();
+                keep(request, maintenance);
                 yield s.begun() || maintenance.hasFailed()
                         ? new DeletionFinding(withoutHandover(request, kept.cause()), Awaited.CONFIRMATION)
                         : new DeletionFinding(waits(request, maintenance.progress()), Awaited.SNAPSHOT);
             }
             case DeletionVerdict.AfterFailover _ -> {
-                maintenance.keep();
+                keep(request, maintenance);
                 yield new DeletionFinding(waits(request, maintenance.progress()), Awaited.FAILOVER);
             }
             case DeletionVerdict.Later(String cause) -> held(request, s, maintenance, cause, true);
             case DeletionVerdict.Refused(String cause) -> held(request, s, maintenance, cause, false);
         };
+    }
+
+    private static void keep(Disruption request, DeletionMaintenance maintenance) throws KubernetesException {
+        if (!request.checkOnly()) {
+            maintenance.keep();
+        }
     }
 
     private static DeletionFinding released(Situation s, DeletionMaintenance maintenance) {
@@ -182,7 +188,7 @@ public record DeletionCheck(
         if (!planner.isMember() || (kind(request) == StopRequest.Kind.ScaleDown && !planner.mayBePromoted())) {
             return passes;
         }
-        maintenance.keep();
+        keep(request, maintenance);
         if (maintenance.exists() && s.begun()) {
             return passes;
         }
@@ -203,7 +209,7 @@ public record DeletionCheck(
         }
         if (request.preempts()) {
             // The maintenance stores when the wait ends, and records the pod then.
-            maintenance.keep();
+            keep(request, maintenance);
             return new DeletionFinding(waits(request, cause), Awaited.COPY);
         }
         return endsByItself
@@ -268,7 +274,7 @@ public record DeletionCheck(
      * deletion, because it reacts to every change of its pods.
      */
     void wakeController(Disruption request) {
-        if (request.kind() == Disruption.Kind.CONTROLLER_DELETION && !recreates(request)) {
+        if (request.kind() == Disruption.Kind.CONTROLLER_DELETION && !recreates(request) && !request.checkOnly()) {
             pods.find(request.namespace(), request.pod())
                     .ifPresent(pod -> requests.record(request.namespace(), pod, StopRequest.Kind.ScaleDown));
         }

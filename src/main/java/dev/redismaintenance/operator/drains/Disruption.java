@@ -12,6 +12,8 @@ import java.util.Set;
  *     contains no pod object
  * @param restarted the containers that an update of the pod restarts
  * @param preempts whether a scheduler or a taint deletes the pod. Such a deletion waits only for a limited time
+ * @param checkOnly whether the call may start no maintenance. That holds for the webhooks that fail closed, because their
+ *     errors show their token to users. The first webhook gets the same request, and starts the maintenance
  */
 public record Disruption(
         String namespace,
@@ -21,7 +23,8 @@ public record Disruption(
         boolean dryRun,
         boolean drainable,
         Set<String> restarted,
-        boolean preempts) {
+        boolean preempts,
+        boolean checkOnly) {
 
     /** How the pod is to be stopped. */
     public enum Kind {
@@ -48,5 +51,21 @@ public record Disruption(
     public Disruption(
             String namespace, String pod, Optional<String> uid, Kind kind, boolean dryRun, boolean drainable) {
         this(namespace, pod, uid, kind, dryRun, drainable, Set.of(), false);
+    }
+
+    public Disruption(
+            String namespace,
+            String pod,
+            Optional<String> uid,
+            Kind kind,
+            boolean dryRun,
+            boolean drainable,
+            Set<String> restarted,
+            boolean preempts) {
+        this(namespace, pod, uid, kind, dryRun, drainable, restarted, preempts, false);
+    }
+
+    public Disruption asCheckOnly() {
+        return new Disruption(namespace, pod, uid, kind, dryRun, drainable, restarted, preempts, true);
     }
 }

@@ -173,7 +173,7 @@ public record EvictionAndUpdatePolicy(
     }
 
     private void record(Disruption disruption, PodFacts pod) {
-        if (!disruption.dryRun()) {
+        if (!disruption.dryRun() && !disruption.checkOnly()) {
             requests.record(disruption.namespace(), pod, kind(disruption, pod));
         }
     }

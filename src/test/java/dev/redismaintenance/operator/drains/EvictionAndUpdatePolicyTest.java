@@ -182,6 +182,17 @@ class EvictionAndUpdatePolicyTest {
     }
 
     @Test
+    void a_call_that_only_checks_holds_a_pod_and_records_no_request() {
+        Disruption eviction = new Disruption("cache", "cache-1", Optional.empty(), Disruption.Kind.EVICTION, false, false);
+
+        assertTrue(withChecksOf(0).answer(eviction.asCheckOnly(), PATIENCE).join().refusal().isPresent());
+        assertEquals(0, world.kubernetes.writes());
+
+        assertTrue(withChecksOf(0).answer(eviction, PATIENCE).join().refusal().isPresent());
+        assertEquals(1, world.kubernetes.writes());
+    }
+
+    @Test
     void a_dry_run_of_a_released_pod_passes_and_writes_nothing() {
         Disruption dryRun = new Disruption("cache", POD, Optional.empty(), Disruption.Kind.EVICTION, true, false);
         assertEquals(

@@ -88,7 +88,7 @@ final class DeletionSteps {
     }
 
     void hangingLastCopy() {
-        cluster.with("OPTIONS", "--enable-debug-command yes");
+        cluster.with("OPTIONS", PERSISTENT + " --enable-debug-command yes");
         String pod = protectedLastCopy();
         cluster.shell(pod, "valkey-cli debug sleep 120 >/dev/null 2>&1 &");
         String output = kubectl("delete", "pod", pod);

@@ -32,18 +32,27 @@ public final class DelayedCall implements Activity {
     private int seconds;
 
     public DelayedCall(SimulatedNamespace namespace, String pod, Disruption.Kind kind) {
-        this(namespace, pod, kind, false);
+        this(namespace, request(pod, kind, false));
     }
 
-    private DelayedCall(SimulatedNamespace namespace, String pod, Disruption.Kind kind, boolean preempts) {
+    private DelayedCall(SimulatedNamespace namespace, Disruption request) {
         this.namespace = namespace;
-        this.request = new Disruption(
+        this.request = request;
+    }
+
+    private static Disruption request(String pod, Disruption.Kind kind, boolean preempts) {
+        return new Disruption(
                 InMemoryKubernetes.NAMESPACE, pod, Optional.empty(), kind, false, false, Set.of("server"), preempts);
+    }
+
+    /** Returns a deletion that only the webhook which fails closed receives. */
+    public static DelayedCall checkOnly(SimulatedNamespace namespace, String pod) {
+        return new DelayedCall(namespace, request(pod, Disruption.Kind.DELETION, false).asCheckOnly());
     }
 
     /** Returns a deletion by the scheduler or by a taint. */
     public static DelayedCall preemption(SimulatedNamespace namespace, String pod) {
-        return new DelayedCall(namespace, pod, Disruption.Kind.DELETION, true);
+        return new DelayedCall(namespace, request(pod, Disruption.Kind.DELETION, true));
     }
 
     @Override
