@@ -150,8 +150,8 @@ crds:
   keep: true
 
 policies:
-  # Whether to install the ValidatingAdmissionPolicies that limit `spec.nodeName` to users who may patch that worker's Node, and
-  # `spec.overrideGates` to users with the verb `override`. Only one release per cluster should.
+  # Whether to install the ValidatingAdmissionPolicies that keep users from gaining rights through the operator: over workers, Secrets,
+  # safety checks and its records. Only one release per cluster should.
   create: true
 
 userRoles:

@@ -53,17 +53,25 @@ spec:
           annotations:
             summary: "Since a maintenance, a cluster in namespace {{ $labels.namespace }} would not survive the loss of {{ $labels.target }}."
             runbook: docs/troubleshooting.md#placementatrisk
+        - alert: ClusterNotServing
+          # these reasons do not show an outage
+          expr: min by (namespace, protected_cluster) (redis_maintenance_cluster_serving{reason!~"ClusterUnread|NotACluster|NoPods"}) == 0
+          for: 5m
+          labels: { severity: critical }
+          annotations:
+            summary: "Cluster {{ $labels.namespace }}/{{ $labels.protected_cluster }} does not serve all its slots."
+            runbook: docs/troubleshooting.md#clusternotserving
         - alert: ClusterNotProtected
           # a cluster without running pods has nothing to lose
           expr: min by (namespace, protected_cluster) (redis_maintenance_cluster_protected{reason!="NoRunningPod"}) == 0
           for: 10m
           labels: { severity: warning }
           annotations:
-            summary: "Cluster {{ $labels.namespace }}/{{ $labels.protected_cluster }} has or had the annotation, but a drain would stop it without a handover."
+            summary: "Cluster {{ $labels.namespace }}/{{ $labels.protected_cluster }} has the annotation, but a drain would stop it without a handover."
             runbook: docs/troubleshooting.md#clusternotprotected
         - alert: ClusterNotDrainable
           # a maintenance has alerts of its own
-          expr: min by (namespace, protected_cluster) (redis_maintenance_cluster_drainable{reason!="MaintenanceRunning"}) == 0
+          expr: min by (namespace, protected_cluster) (redis_maintenance_cluster_drainable{reason!~"MaintenanceRunning|MaintenanceStalled|NoPods"}) == 0
           for: 30m
           labels: { severity: warning }
           annotations:
@@ -71,7 +79,7 @@ spec:
             runbook: docs/troubleshooting.md#clusternotdrainable
         - alert: ClusterNotResilient
           # a maintenance and an unreadable cluster have alerts of their own
-          expr: min by (namespace, protected_cluster) (redis_maintenance_cluster_resilient{reason!~"MaintenanceRunning|ClusterUnread"}) == 0
+          expr: min by (namespace, protected_cluster) (redis_maintenance_cluster_resilient{reason!~"MaintenanceRunning|MaintenanceStalled|NoPods|ClusterUnread"}) == 0
           for: 30m
           labels: { severity: warning }
           annotations:

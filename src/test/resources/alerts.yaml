@@ -200,7 +200,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, namespace: shop, protected_cluster: cache }
             exp_annotations:
-              summary: "Cluster shop/cache has or had the annotation, but a drain would stop it without a handover."
+              summary: "Cluster shop/cache has the annotation, but a drain would stop it without a handover."
               runbook: docs/troubleshooting.md#clusternotprotected
       - { eval_time: 18m, alertname: ClusterNotProtected, exp_alerts: [] }
 
@@ -234,6 +234,21 @@ tests:
             exp_annotations:
               summary: "Cluster shop/cache would not survive the failure of one worker or zone."
               runbook: docs/troubleshooting.md#clusternotresilient
+
+  - name: an outage is told after five minutes, but not a cluster that cannot be read
+    interval: 1m
+    input_series:
+      - { series: 'redis_maintenance_cluster_serving{namespace="shop", protected_cluster="cache", reason="ClusterDown"}', values: '0x10' }
+      - { series: 'redis_maintenance_cluster_serving{namespace="shop", protected_cluster="queue", reason="ClusterUnread"}', values: '0x10' }
+    alert_rule_test:
+      - { eval_time: 4m, alertname: ClusterNotServing, exp_alerts: [] }
+      - eval_time: 6m
+        alertname: ClusterNotServing
+        exp_alerts:
+          - exp_labels: { severity: critical, namespace: shop, protected_cluster: cache }
+            exp_annotations:
+              summary: "Cluster shop/cache does not serve all its slots."
+              runbook: docs/troubleshooting.md#clusternotserving
 
   - name: a missed handover is told at once, one time for two processes, and for half an hour
     interval: 1m
