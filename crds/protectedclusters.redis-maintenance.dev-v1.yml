@@ -46,8 +46,9 @@ spec:
     schema:
       openAPIV3Schema:
         description: "Says whether a cluster with the annotation redis-maintenance.dev/automatic\
-          \ is protected, whether its workers could be drained now, and which failures\
-          \ it survives. The operator creates, updates and deletes it."
+          \ serves and is protected, whether its workers could be drained now, and\
+          \ which failures it survives. The operator creates, updates and deletes\
+          \ it."
         properties:
           status:
             description: "What the last check has observed."

@@ -2,7 +2,9 @@ package dev.redismaintenance.memory;
 
 import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.pod.DisruptionApproval;
+import dev.redismaintenance.cluster.pod.ImmutablePodSpec;
 import dev.redismaintenance.cluster.pod.InServiceGate;
+import dev.redismaintenance.cluster.pod.ServerContainer;
 import dev.redismaintenance.cluster.pod.StopRequest;
 import dev.redismaintenance.cluster.pod.Listening;
 import dev.redismaintenance.cluster.pod.Mark;
@@ -226,7 +228,9 @@ public final class Pods {
                     Optional.empty(), false, ignored.contains(pod));
         }
         return new Reach(List.of(), unowned.contains(pod) ? Optional.empty()
-                : Optional.of(new Reach.Controller("CacheCluster", clusterName(pod), false)), Listening.UNSAID);
+                : Optional.of(new Reach.Controller("CacheCluster", clusterName(pod), false)), Listening.UNSAID, false, Optional.empty(),
+                Optional.empty(), Optional.empty(), Optional.empty(), false, false, List.of(), false, ServerContainer.UNKNOWN,
+                Optional.empty(), new ImmutablePodSpec(Set.of(), true));
     }
 
     /** From now on the spec of each StatefulSet's pod shows that it runs a server, and at which port. */

@@ -108,12 +108,12 @@ class SnapshotTextTest {
         a: b: s3cret           | a colon stands in a value without quotes, or the indentation is wrong (line 1, column 5)
         a: [s3cret/b: 2        | a comma or a closing bracket is missing (line 2, column 2)
         a:/  b: 1/ c: s3cret   | the indentation is wrong, or a value needs quotes (line 3, column 2)
-        s3cret: 1/s3cret: 2    | a name appears twice (line 2, column 1)
+        s3cret: 1/s3cret: 2    | a name appears twice (line 2, column 7)
         a: *s3cret             | a value begins with *; quote it, or write the value instead of an alias (line 1, column 4)
         a: 1/---/b: s3cret     | more text follows the end of the document (line 3, column 1)
         a: "s3cret\\\\q"        | a backslash in double quotes begins no valid escape; use single quotes (line 1, column 12)
         a: 1/b: s3cret\\0       | it has a control character, or is not saved as UTF-8 (line 2, column 10)
-        {"a": 1/ "b": "s3cret"} | a comma or a closing bracket is missing (line 2, column 2)
+        {"a": 1/ "b": "s3cret"} | a comma or a closing bracket is missing (line 2, column 5)
         """)
     void invalid_yaml_is_told_with_cause_line_and_column_and_is_not_quoted(String lines, String expected) {
         String text = lines.replace('/', '\n').translateEscapes();

@@ -167,7 +167,7 @@ public final class PasswordRecipients {
                     throw e;
                 }
                 String secret = choice.spec().getAuth().getSecretName();
-                throw PodPasswordLogins.explained(server + " requires a password, but nothing allows pod " + pod.name()
+                throw ExplainedLoginFailure.of(server + " requires a password, but nothing allows pod " + pod.name()
                         + " to receive the Secret " + secret + " of " + choice.source().orElse(PodReader.CONNECTION)
                         + ". " + policy.advice(pod, secret));
             }

@@ -87,16 +87,7 @@ public final class PodPasswordLogins {
      * explains the failure, so the caller need not add advice.
      */
     public static boolean explains(ServerException e) {
-        return e.getCause() instanceof OwnPasswordFailed;
-    }
-
-    /** Returns a failure to log in whose message has the advice already. */
-    static ServerException explained(String message) {
-        return new ServerException(Kind.AuthenticationFailed, message, new OwnPasswordFailed());
-    }
-
-    private static final class OwnPasswordFailed extends Exception {
-        private static final long serialVersionUID = 1L;
+        return e.getCause() instanceof ExplainedLoginFailure;
     }
 
     private record PodEndpoint(String pod, Endpoint server) {}
@@ -187,7 +178,7 @@ public final class PodPasswordLogins {
                 return withEach(logins)
                         .orElseThrow(() -> logins.diagnosis(server, refused)
                                 .filter(text -> e.kind() == Kind.AuthenticationFailed)
-                                .map(PodPasswordLogins::explained)
+                                .map(ExplainedLoginFailure::of)
                                 .orElse(e));
             }
             return presentsClientCertificate() && logsInByCertificate(anonymous)

@@ -36,13 +36,14 @@ class StoppedWithoutDataTest {
     }
 
     @Test
-    void the_verdict_says_that_the_workers_can_be_drained() {
+    void the_verdict_shows_the_outage_and_names_no_worker_whose_drain_would_be_held() {
         crashAll(Crash.CONTAINER_ENDS);
 
         ProtectionReports reports = new ProtectionReports(namespace).monitor(true);
 
         namespace.seconds(30);
-        assertEquals("True AllWorkersDrainable", reports.verdict("cache", "Drainable"));
+        assertEquals("False AllServersDown", reports.verdict("cache", "Drainable"));
+        assertEquals(List.of(), reports.status("cache").workers());
     }
 
     @Test

@@ -12,6 +12,7 @@ enum StopCase {
     RESIZE(StopSteps::resizePrimary),
     SCALE_DOWN(StopSteps::scaleDownAfterDrain),
     ANNOTATION_REMOVED(StopSteps::updateWithoutAnnotation),
+    ANNOTATION_GONE(StopSteps::updateLongAfterAnnotation),
     EVICTION(StopSteps::evictOnce),
     DRY_RUN(StopSteps::drainAsDryRun),
     DELETING_DRAIN(StopSteps::drainWithoutEvictions),
@@ -43,7 +44,7 @@ enum StopCase {
 
     /** Whether one run is enough, because the case shows only that something works. */
     boolean once() {
-        return Set.of(DELETING_DRAIN, PREEMPTION, TAINT, LAST_COPY).contains(this);
+        return Set.of(ANNOTATION_GONE, DELETING_DRAIN, PREEMPTION, TAINT, LAST_COPY).contains(this);
     }
 
     Set<Variation> variations() {

@@ -90,6 +90,26 @@ record StopSteps(
         return new Outcome("the rolling update", took);
     }
 
+    Outcome updateLongAfterAnnotation() {
+        kubectl("annotate", SampleCluster.STATEFUL_SET, "redis-maintenance.dev/automatic-");
+        Polling.pause(Duration.ofMinutes(1));
+        Duration took = time(() -> {
+            kubectl("rollout", "restart", SampleCluster.STATEFUL_SET);
+            kubectl("rollout", "status", SampleCluster.STATEFUL_SET, "--timeout=420s");
+        });
+        Cli.say("# %s", awaitEvent("AnnotationMissing", "AnnotationRemoved"));
+        await("the end of the maintenances", () -> Kube.in("get", "rnm", "-o", "name").isBlank());
+        kubectl("annotate", SampleCluster.STATEFUL_SET, "redis-maintenance.dev/automatic=false");
+        Polling.untilNothing(
+                "the end of the protection",
+                Duration.ofSeconds(10),
+                () -> Optional.of(Kube.in("get", "protectedclusters", "-o", "name")
+                                + Kube.ctl("get", "validatingwebhookconfigurations", "-o", "yaml"))
+                        .filter(text -> text.startsWith("protectedcluster") || text.contains(Kube.NAMESPACE + "/"))
+                        .map(_ -> "the cluster has its verdict, or fails closed"));
+        return new Outcome("the rolling update", took);
+    }
+
     Outcome evictOnce() {
         return timeRelease((evictions, pod) -> require(
                 evictions.askLikeClientGo(pod).outcome() == Evictions.Outcome.EVICTED,
