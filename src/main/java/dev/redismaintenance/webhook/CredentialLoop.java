@@ -110,8 +110,11 @@ final class CredentialLoop {
             // The Secret is unreadable, so this pod's key might be outdated. The pod renews the token in the webhook's
             // URL only if that token comes from its own key. Otherwise it could overwrite a newer one.
             boolean own = registered.stream()
-                    .allMatch(entry ->
-                            served.accepts(TokenScope.FULL, entry.path(), now, settings.timing().tokenPeriod()));
+                    .allMatch(entry -> served.accepts(
+                            TokenScope.FULL,
+                            entry.path(),
+                            now,
+                            settings.timing().tokenPeriod()));
             if (own
                     && !served.renewing()
                     && planner.register(served, registered, now).orElse(null) instanceof Register step) {

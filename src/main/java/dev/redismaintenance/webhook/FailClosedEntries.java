@@ -130,7 +130,8 @@ final class FailClosedEntries {
         ObjectNode entry = original.deepCopy();
         entry.put("name", prefix + (deletions ? "deletions." : "") + NAME).put("failurePolicy", "Fail");
         if (entry.at("/clientConfig/service") instanceof ObjectNode service && service.has("path")) {
-            service.put("path", TokenScope.CHECK_ONLY.pathFor(service.get("path").asText()));
+            service.put(
+                    "path", TokenScope.CHECK_ONLY.pathFor(service.get("path").asText()));
         }
         ArrayNode conditions = entry.withArrayProperty(CONDITIONS);
         if (deletions) {

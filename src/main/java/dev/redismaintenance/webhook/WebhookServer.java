@@ -168,7 +168,8 @@ final class WebhookServer implements CredentialLoop.Server, AutoCloseable {
             return;
         }
         String path = Optional.ofNullable(request.path()).orElse("");
-        Optional<TokenScope> scope = credentials.scopeOf(path, clock.instant(), settings.timing().tokenPeriod());
+        Optional<TokenScope> scope =
+                credentials.scopeOf(path, clock.instant(), settings.timing().tokenPeriod());
         if (scope.isEmpty()) {
             // The path is not logged, because it may be a token that another operator pod accepts.
             warn("the webhook refused a request without a valid token from " + request.remoteAddress());

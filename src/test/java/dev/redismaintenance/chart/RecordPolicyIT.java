@@ -90,7 +90,8 @@ class RecordPolicyIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"progress", "evicted", "going-home", "owner-uid", "ended", "passes-at", "of-a-later-version"})
+    @ValueSource(
+            strings = {"progress", "evicted", "going-home", "owner-uid", "ended", "passes-at", "of-a-later-version"})
     void only_the_operator_sets_changes_or_removes_a_record(String record) {
         create(accounts.admin, "a", "", "nodeName: worker-1, giveUpWhenRefused: true");
 
@@ -99,7 +100,8 @@ class RecordPolicyIT {
         refused(ONLY_OPERATOR, () -> annotate(editor, "a", record, "'forged'"));
         refused(ONLY_OPERATOR, () -> annotate(editor, "a", record, "null"));
         refused(ONLY_OPERATOR, () -> patch(editor, "a", "{'metadata': {'annotations': null}}"));
-        assertDoesNotThrow(() -> patch(editor, "a", "{'metadata': {'annotations': {'note': 'x'}, 'labels': {'a': 'b'}}}"));
+        assertDoesNotThrow(
+                () -> patch(editor, "a", "{'metadata': {'annotations': {'note': 'x'}, 'labels': {'a': 'b'}}}"));
         assertDoesNotThrow(() -> annotate(editor, "a", "rest-maintenance-off", "'x'"));
         assertDoesNotThrow(() -> annotate(accounts.operator, "a", record, "null"));
     }
@@ -169,7 +171,9 @@ class RecordPolicyIT {
                 .inNamespace(namespace)
                 .create();
         return accounts.user(
-                namespace, "patcher", "{apiGroups: [''], resources: [pods], resourceNames: [web], verbs: [get, patch]}");
+                namespace,
+                "patcher",
+                "{apiGroups: [''], resources: [pods], resourceNames: [web], verbs: [get, patch]}");
     }
 
     private void create(KubernetesClient user, String name, String metadata, String spec) {
@@ -201,7 +205,10 @@ class RecordPolicyIT {
     }
 
     private void patch(KubernetesClient user, String name, String json) {
-        user.resources(NodeMaintenance.class).inNamespace(namespace).withName(name).patch(MERGE, json.replace('\'', '"'));
+        user.resources(NodeMaintenance.class)
+                .inNamespace(namespace)
+                .withName(name)
+                .patch(MERGE, json.replace('\'', '"'));
     }
 
     private static void refused(String why, Executable attempt) {

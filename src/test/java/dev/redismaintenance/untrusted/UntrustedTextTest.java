@@ -59,7 +59,8 @@ public class UntrustedTextTest {
     void an_alias_is_named_with_its_line() {
         IllegalArgumentException e =
                 assertThrows(IllegalArgumentException.class, () -> UntrustedText.yaml("a: &x 1\nb: *x"));
-        assertTrue(e.getMessage().startsWith("it has an alias") && e.getMessage().contains("line: 2"), e.getMessage());
+        assertTrue(
+                e.getMessage().startsWith("it has an alias") && e.getMessage().contains("line: 2"), e.getMessage());
     }
 
     @ParameterizedTest

@@ -137,7 +137,8 @@ class AdmissionReviewHandlerTest {
                 }),
                 "home");
 
-        WebhookHttpResponse answer = broken.answer(EVICTION.getBytes(StandardCharsets.UTF_8), Duration.ofSeconds(1), TokenScope.FULL)
+        WebhookHttpResponse answer = broken.answer(
+                        EVICTION.getBytes(StandardCharsets.UTF_8), Duration.ofSeconds(1), TokenScope.FULL)
                 .join();
 
         assertEquals(500, answer.status());

@@ -34,7 +34,8 @@ class DelayedRequestsTest {
                     return CompletableFuture.completedFuture(AdmissionResponse.warning("no handover"));
                 },
                 "home");
-        WebhookHttpResponse answer = reviewer.answer(review.getBytes(StandardCharsets.UTF_8), Duration.ofSeconds(9), TokenScope.FULL)
+        WebhookHttpResponse answer = reviewer.answer(
+                        review.getBytes(StandardCharsets.UTF_8), Duration.ofSeconds(9), TokenScope.FULL)
                 .join();
         return new JsonObject(answer.json()).getJsonObject("response");
     }

@@ -53,7 +53,9 @@ class FailClosedEntriesTest {
         List<JsonNode> first = first("Ignore", 0);
         first.getFirst().withObject("/clientConfig/service").put("path", path);
 
-        String shown = FailClosedEntries.write(first, TWO).at("/0/clientConfig/service/path").asText();
+        String shown = FailClosedEntries.write(first, TWO)
+                .at("/0/clientConfig/service/path")
+                .asText();
 
         WebhookCredentials credentials = WebhookCredentials.of(new WebhookCredential(key, Optional.empty()));
         assertEquals(Optional.of(TokenScope.FULL), credentials.scopeOf(path, Instant.EPOCH, period));

@@ -451,7 +451,8 @@ class FailClosedIT {
             WebhookClientConfig copy =
                     installed.second().get().getWebhooks().get(0).getClientConfig();
             WebhookClientConfig first = installed.clientConfig();
-            first.getService().setPath(TokenScope.CHECK_ONLY.pathFor(first.getService().getPath()));
+            first.getService()
+                    .setPath(TokenScope.CHECK_ONLY.pathFor(first.getService().getPath()));
             return copy.equals(first)
                     && !CredentialSecretCodec.decode(copy.getCaBundle()).contains(certificate);
         });

@@ -60,7 +60,8 @@ public final class ImmutablePodSpecReader {
     /** A mount with {@code subPathExpr} counts for nothing, because a label or an annotation can choose its path. */
     private static Stream<SecretKey> inMounts(Container container, PodSpec pod) {
         return container.getVolumeMounts().stream()
-                .filter(mount -> Objects.requireNonNullElse(mount.getSubPathExpr(), "").isEmpty())
+                .filter(mount ->
+                        Objects.requireNonNullElse(mount.getSubPathExpr(), "").isEmpty())
                 .flatMap(mount -> pod.getVolumes().stream()
                         .filter(volume -> volume.getName().equals(mount.getName()))
                         .flatMap(volume -> inVolume(volume, mount)));

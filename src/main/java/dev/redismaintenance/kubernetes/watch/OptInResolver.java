@@ -121,7 +121,8 @@ public final class OptInResolver {
 
     private boolean hasAnnotatedPod(String namespace, String workload) {
         return pods.in(namespace).stream()
-                .anyMatch(pod -> pod.reach().automatic() && OptedInWorkload.nameOf(pod).equals(workload));
+                .anyMatch(pod ->
+                        pod.reach().automatic() && OptedInWorkload.nameOf(pod).equals(workload));
     }
 
     /** Returns the names of the StatefulSets that have opted in, by namespace. */
@@ -232,7 +233,8 @@ public final class OptInResolver {
         Optional<String> earlierUid = earlier.map(ProtectedClusterStatus.Workload::annotatedUid);
         boolean deleted = earlierUid.isPresent() && !earlierUid.equals(set.map(StatefulSetFacts::uid));
         // A StatefulSet that was deleted with its pods passes nothing on.
-        boolean adopted = deleted && set.isPresent() && Boolean.TRUE.equals(earlier.get().inherited());
+        boolean adopted =
+                deleted && set.isPresent() && Boolean.TRUE.equals(earlier.get().inherited());
         if (deleted && !adopted && own.stream().allMatch(PodFacts::terminating)) {
             return Optional.empty();
         }

@@ -73,7 +73,8 @@ public final class PasswordRecipients {
         if (recipient.pod().reach().ofMachine()) {
             return places.contains(recipient.host() + " " + recipient.port());
         }
-        return places.contains(recipient.host()) || places.contains("pod " + recipient.pod().name());
+        return places.contains(recipient.host())
+                || places.contains("pod " + recipient.pod().name());
     }
 
     /** The address of a failing node may belong to another pod by now, and anyone can begin a handshake. */
@@ -168,7 +169,8 @@ public final class PasswordRecipients {
                 }
                 String secret = choice.spec().getAuth().getSecretName();
                 throw ExplainedLoginFailure.of(server + " requires a password, but nothing allows pod " + pod.name()
-                        + " to receive the Secret " + secret + " of " + choice.source().orElse(PodReader.CONNECTION)
+                        + " to receive the Secret " + secret + " of "
+                        + choice.source().orElse(PodReader.CONNECTION)
                         + ". " + policy.advice(pod, secret));
             }
         }
@@ -177,7 +179,10 @@ public final class PasswordRecipients {
             return new Endpoint(
                     server.host(),
                     server.port(),
-                    new ConnectionSettings(Optional.empty(), Optional.empty(), server.settings().tls()));
+                    new ConnectionSettings(
+                            Optional.empty(),
+                            Optional.empty(),
+                            server.settings().tls()));
         }
     }
 }

@@ -14,8 +14,8 @@ import dev.redismaintenance.operator.connect.PasswordFinder;
 import dev.redismaintenance.operator.connect.PerPodConnectionChooser;
 import dev.redismaintenance.operator.connect.PodConnection;
 import dev.redismaintenance.operator.connect.PodPasswordLogins;
-import dev.redismaintenance.operator.memory.ServerAnswerCache;
 import dev.redismaintenance.operator.connect.RequestedConnection;
+import dev.redismaintenance.operator.memory.ServerAnswerCache;
 import dev.redismaintenance.operator.resource.MaintenanceRequest;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Trouble;
@@ -97,7 +97,9 @@ public final class ClusterDiscovery {
     static Optional<RequestedConnection> requestedBy(MaintenanceRequest request) {
         return Optional.ofNullable(request.spec().getConnection())
                 .map(spec -> new RequestedConnection(
-                        spec, Optional.ofNullable(request.pod()), request.worker().isEmpty()));
+                        spec,
+                        Optional.ofNullable(request.pod()),
+                        request.worker().isEmpty()));
     }
 
     Found find(
@@ -126,7 +128,8 @@ public final class ClusterDiscovery {
                 routes.requireRead();
             }
             found = new Found(pods, members, given.chosen(), given.invalid());
-        } while (search.widen(start.leads(found.members())) || passwords.recipients().haveGrown());
+        } while (search.widen(start.leads(found.members()))
+                || passwords.recipients().haveGrown());
         return found;
     }
 
@@ -180,7 +183,8 @@ public final class ClusterDiscovery {
     private Settings settings(String namespace, Optional<RequestedConnection> requested, List<PodFacts> pods)
             throws KubernetesException {
         try {
-            ConnectionChoice chosen = ConnectionChoice.of(kubernetes, namespace, requested.map(RequestedConnection::spec), pods);
+            ConnectionChoice chosen =
+                    ConnectionChoice.of(kubernetes, namespace, requested.map(RequestedConnection::spec), pods);
             return new Settings(chosen, new Connections(kubernetes).read(namespace, chosen), Optional.empty());
         } catch (InvalidConnection e) {
             Trouble invalid = new Trouble(Reason.ConnectionSettingsInvalid, e.getMessage());

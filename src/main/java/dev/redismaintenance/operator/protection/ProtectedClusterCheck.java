@@ -300,7 +300,9 @@ public record ProtectedClusterCheck(
         boolean ofAnnotation = warning.reason().equals(EventReason.AnnotationMissing.name());
         try {
             for (OptedInWorkload workload : workloads) {
-                boolean concerned = !ofAnnotation || workload.inherited() || !workload.removed().isEmpty();
+                boolean concerned = !ofAnnotation
+                        || workload.inherited()
+                        || !workload.removed().isEmpty();
                 if (concerned && !workload.pods().isEmpty()) {
                     kubernetes.controllerEvent(namespace, workload.pods().get(0), warning);
                 }

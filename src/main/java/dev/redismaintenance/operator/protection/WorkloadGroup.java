@@ -88,7 +88,8 @@ record WorkloadGroup(Optional<StoredProtectedCluster> report, List<OptedInWorklo
         Set<String> linked = workloadsOf(view);
         boolean complete = !view.blind()
                 && view.all().stream().allMatch(member -> member.pod().isPresent());
-        // Keep a workload that has lost the annotation "automatic". It stays protected only because the ProtectedCluster
+        // Keep a workload that has lost the annotation "automatic". It stays protected only because the
+        // ProtectedCluster
         // lists it.
         Predicate<OptedInWorkload> stays = workload -> linked.contains(workload.name())
                 || !complete

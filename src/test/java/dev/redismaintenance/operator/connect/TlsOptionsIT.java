@@ -169,8 +169,9 @@ class TlsOptionsIT {
                         authorities, arguments, PodsAndSecrets.variable("REDIS_PASSWORD", "auth", "password")));
         ConnectionChoice choice = ConnectionChoice.of(cluster.api(), "ns", Optional.empty(), List.of(pod));
         Endpoint place = server.endpoint(new Connections(cluster.api()).read("ns", choice));
-        LoginStrategy logins =
-                new PasswordFinder(cluster.api(), System::nanoTime).in("ns", Optional.empty()).with(choice);
+        LoginStrategy logins = new PasswordFinder(cluster.api(), System::nanoTime)
+                .in("ns", Optional.empty())
+                .with(choice);
         logins.ask(pod, place, servers::report);
         return logins.used(pod, place);
     }

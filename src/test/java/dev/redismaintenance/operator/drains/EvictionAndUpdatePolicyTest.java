@@ -183,9 +183,14 @@ class EvictionAndUpdatePolicyTest {
 
     @Test
     void a_call_that_only_checks_holds_a_pod_and_records_no_request() {
-        Disruption eviction = new Disruption("cache", "cache-1", Optional.empty(), Disruption.Kind.EVICTION, false, false);
+        Disruption eviction =
+                new Disruption("cache", "cache-1", Optional.empty(), Disruption.Kind.EVICTION, false, false);
 
-        assertTrue(withChecksOf(0).answer(eviction.asCheckOnly(), PATIENCE).join().refusal().isPresent());
+        assertTrue(withChecksOf(0)
+                .answer(eviction.asCheckOnly(), PATIENCE)
+                .join()
+                .refusal()
+                .isPresent());
         assertEquals(0, world.kubernetes.writes());
 
         assertTrue(withChecksOf(0).answer(eviction, PATIENCE).join().refusal().isPresent());

@@ -62,7 +62,9 @@ class NamedSecretsIT {
         namespace = accounts.newNamespace();
         create("apiVersion: v1\nkind: Secret\nmetadata: {name: vault}\nstringData: {password: made-up, unlisted: x}");
         patcher = accounts.user(
-                namespace, "patcher", "{apiGroups: [''], resources: [pods], resourceNames: [web], verbs: [get, patch]}");
+                namespace,
+                "patcher",
+                "{apiGroups: [''], resources: [pods], resourceNames: [web], verbs: [get, patch]}");
     }
 
     @AfterEach
@@ -87,7 +89,8 @@ class NamedSecretsIT {
                 "{tls: {certSecretName: vault}}",
                 "{tls: {caSecretName: vault}}"
             })
-    void who_may_patch_a_pod_learns_nothing_about_a_secret_that_its_annotation_names(String connection) throws Exception {
+    void who_may_patch_a_pod_learns_nothing_about_a_secret_that_its_annotation_names(String connection)
+            throws Exception {
         addPod("web", "", "");
         patchWeb("'annotations': {'" + PodReader.CONNECTION + "': '" + connection + "'}");
 
@@ -134,7 +137,8 @@ class NamedSecretsIT {
     void the_label_that_the_message_names_allows_the_secret() throws Exception {
         addPod("web", "", "");
         patchWeb("'annotations': {'" + PodReader.CONNECTION + "': '" + NAMED + "'}");
-        assertTrue(lookAt("web").endsWith("kubectl label secret vault -n " + namespace + " " + PodReader.CONNECTION + "=true"));
+        assertTrue(lookAt("web")
+                .endsWith("kubectl label secret vault -n " + namespace + " " + PodReader.CONNECTION + "=true"));
 
         accounts.admin
                 .secrets()
@@ -187,8 +191,13 @@ class NamedSecretsIT {
         MaintenanceRequest request = request("podName: cache-0");
         ClusterSearch search = new ClusterSearch(request, List.of(), kubernetes.snapshots(namespace), false);
 
-        discovery().find(
-                namespace, ClusterDiscovery.requestedBy(request), search.recordedPods(), search, new ServerAnswerCache());
+        discovery()
+                .find(
+                        namespace,
+                        ClusterDiscovery.requestedBy(request),
+                        search.recordedPods(),
+                        search,
+                        new ServerAnswerCache());
 
         assertFalse(listeners.get("web").commands().isEmpty());
         assertEquals(
@@ -215,7 +224,8 @@ class NamedSecretsIT {
     }
 
     private MaintenanceRequest request(String target) {
-        return MaintenanceRequest.of(Serialization.unmarshal("""
+        return MaintenanceRequest.of(
+                Serialization.unmarshal("""
                 metadata: {name: patch, namespace: %s, uid: uid, generation: 1}
                 spec: {%s, connection: %s}""".formatted(namespace, target, NAMED), NodeMaintenance.class));
     }
@@ -234,7 +244,10 @@ class NamedSecretsIT {
     }
 
     private void patchWeb(String metadata) {
-        patcher.pods().inNamespace(namespace).withName("web").patch(MERGE, ("{'metadata': {" + metadata + "}}").replace('\'', '"'));
+        patcher.pods()
+                .inNamespace(namespace)
+                .withName("web")
+                .patch(MERGE, ("{'metadata': {" + metadata + "}}").replace('\'', '"'));
     }
 
     private void addCache(boolean inTemplate) throws IOException {
@@ -258,7 +271,10 @@ class NamedSecretsIT {
         String ip = "127.249.1." + (listeners.size() + 1);
         RecordingListener listener = new RecordingListener(
                 ip,
-                listeners.values().stream().mapToInt(RecordingListener::port).findFirst().orElse(0));
+                listeners.values().stream()
+                        .mapToInt(RecordingListener::port)
+                        .findFirst()
+                        .orElse(0));
         listeners.put(name, listener);
         create("""
                 apiVersion: v1
@@ -272,7 +288,12 @@ class NamedSecretsIT {
                     - {name: items, secret: {secretName: vault, items: [{key: unlisted, path: password}]}}
                     - {name: projected, projected: {sources: [{secret: {name: vault}}]}}
                 """.formatted(name, metadata, listener.port(), container));
-        accounts.admin.pods().inNamespace(namespace).withName(name).subresource("status").patch(MERGE, """
+        accounts.admin
+                .pods()
+                .inNamespace(namespace)
+                .withName(name)
+                .subresource("status")
+                .patch(MERGE, """
                 {"status": {"phase": "Running", "podIP": "%s", "conditions": [{"type": "Ready", "status": "True"}],
                 "containerStatuses": [{"name": "server", "image": "a", "imageID": "", "restartCount": 0, "ready": true,
                 "started": true, "state": {"running": {"startedAt": "2026-01-01T00:00:00Z"}}}]}}""".formatted(ip));

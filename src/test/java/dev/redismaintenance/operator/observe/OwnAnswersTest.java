@@ -288,7 +288,9 @@ class OwnAnswersTest {
                     case "pods" -> pods;
                     case "passwordsOf" -> List.of();
                     case "connectionOf" -> Optional.ofNullable(annotationsOfSets.get((String) args[1]));
-                    case "connectionsOf" -> Optional.ofNullable(annotationsOfSets.get((String) args[1])).stream().toList();
+                    case "connectionsOf" ->
+                        Optional.ofNullable(annotationsOfSets.get((String) args[1])).stream()
+                                .toList();
                     case "isConnectionSecret" -> Set.of("old", "new").contains(args[1]);
                     case "secret" -> Optional.of(Map.of("password", args[1]));
                     default -> Optional.empty();

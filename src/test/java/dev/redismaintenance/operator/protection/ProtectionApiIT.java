@@ -461,7 +461,9 @@ class ProtectionApiIT {
                   annotations: {%s}
                   ownerReferences: [{apiVersion: apps/v1, kind: %s, name: cache, uid: x, controller: true}]
                 spec: {containers: [{name: server, image: valkey, command: [valkey-server]}]}
-                """.formatted(name, annotations, kind)).inNamespace(namespace).create();
+                """.formatted(name, annotations, kind))
+                .inNamespace(namespace)
+                .create();
         await().atMost(PATIENCE)
                 .until(() -> informers.pods().get(namespace, name).isPresent());
     }

@@ -101,7 +101,10 @@ class DeletionsTest {
     void a_call_that_only_checks_holds_a_primary_and_starts_no_maintenance() {
         String primary = cluster.topology.shards().getFirst().getFirst();
 
-        assertTrue(finish(DelayedCall.checkOnly(namespace, primary)).response().refusal().isPresent());
+        assertTrue(finish(DelayedCall.checkOnly(namespace, primary))
+                .response()
+                .refusal()
+                .isPresent());
 
         assertTrue(namespace.kubernetes.names().isEmpty());
         assertTrue(cluster.ownsSlots(primary));

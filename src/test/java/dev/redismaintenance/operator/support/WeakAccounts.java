@@ -24,7 +24,8 @@ public final class WeakAccounts implements AutoCloseable {
     private int namespaces;
 
     public WeakAccounts() {
-        admin.resource("apiVersion: v1\nkind: Namespace\nmetadata: {name: " + HOME + "}").create();
+        admin.resource("apiVersion: v1\nkind: Namespace\nmetadata: {name: " + HOME + "}")
+                .create();
         Chart.objects(HOME, "automatic: {enabled: true, webhook: {enabled: false}}")
                 .forEach(object -> admin.resource(object).create());
         Ground.install(admin);
@@ -34,7 +35,9 @@ public final class WeakAccounts implements AutoCloseable {
         String name = "cache-" + ++namespaces;
         admin.resource("apiVersion: v1\nkind: Namespace\nmetadata: {name: " + name + "}")
                 .create();
-        admin.resource("apiVersion: v1\nkind: ServiceAccount\nmetadata: {name: default}").inNamespace(name).create();
+        admin.resource("apiVersion: v1\nkind: ServiceAccount\nmetadata: {name: default}")
+                .inNamespace(name)
+                .create();
         return name;
     }
 

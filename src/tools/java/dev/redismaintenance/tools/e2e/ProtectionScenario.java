@@ -240,7 +240,8 @@ final class ProtectionScenario {
     private String verdict(HoldCluster cluster) {
         return status(cluster)
                 .map(status -> status.conditions().stream()
-                        .filter(one -> one.type().equals("Protected") || one.type().equals("Drainable"))
+                        .filter(one ->
+                                one.type().equals("Protected") || one.type().equals("Drainable"))
                         .map(one -> one.status() + " " + one.reason())
                         .collect(Collectors.joining(", ")))
                 .orElse("none");

@@ -44,7 +44,8 @@ enum StopCase {
 
     /** Whether one run is enough, because the case shows only that something works. */
     boolean once() {
-        return Set.of(ANNOTATION_GONE, DELETING_DRAIN, PREEMPTION, TAINT, LAST_COPY).contains(this);
+        return Set.of(ANNOTATION_GONE, DELETING_DRAIN, PREEMPTION, TAINT, LAST_COPY)
+                .contains(this);
     }
 
     Set<Variation> variations() {

@@ -98,7 +98,9 @@ record StopSteps(
             kubectl("rollout", "status", SampleCluster.STATEFUL_SET, "--timeout=420s");
         });
         Cli.say("# %s", awaitEvent("AnnotationMissing", "AnnotationRemoved"));
-        await("the end of the maintenances", () -> Kube.in("get", "rnm", "-o", "name").isBlank());
+        await(
+                "the end of the maintenances",
+                () -> Kube.in("get", "rnm", "-o", "name").isBlank());
         kubectl("annotate", SampleCluster.STATEFUL_SET, "redis-maintenance.dev/automatic=false");
         Polling.untilNothing(
                 "the end of the protection",

@@ -47,7 +47,8 @@ public final class DelayedCall implements Activity {
 
     /** Returns a deletion that only the webhook which fails closed receives. */
     public static DelayedCall checkOnly(SimulatedNamespace namespace, String pod) {
-        return new DelayedCall(namespace, request(pod, Disruption.Kind.DELETION, false).asCheckOnly());
+        return new DelayedCall(
+                namespace, request(pod, Disruption.Kind.DELETION, false).asCheckOnly());
     }
 
     /** Returns a deletion by the scheduler or by a taint. */
