@@ -165,7 +165,7 @@ final class PodLoginCandidates {
         }
         String nameIt = "put the password that the clients use into a Secret, and " + annotation;
         return inFiles().isEmpty()
-                ? "If the Secret has changed and the clients use its new value, add that to the server: "
+                ? "If the Secret has changed and the clients use its new value, add it: "
                         + "ACL SETUSER default '>NEW-PASSWORD'. Otherwise " + nameIt
                 : "If the configuration has changed since the server started, put the old one back. Otherwise "
                         + nameIt;

@@ -11,6 +11,7 @@ import dev.redismaintenance.operator.connect.ConnectionChoice;
 import dev.redismaintenance.operator.resource.MaintenanceRequest;
 import dev.redismaintenance.snapshot.Snapshot;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -77,6 +78,7 @@ final class ClusterSearch implements ClusterDiscovery.Start {
 
     @Override
     public void ask(MemberSearch members, ConnectionChoice chosen) {
+        members.relyOn(idsOfSnapshots());
         Optional<Placement> begun =
                 records.of(first).flatMap(live -> live.snapshot().placement());
         List<PodFacts> recorded = otherPods(ofFirstPod());
@@ -115,6 +117,18 @@ final class ClusterSearch implements ClusterDiscovery.Start {
                     .ifPresent(members::askAround);
         }
         askForOtherRequests(members);
+    }
+
+    /** Includes the earlier IDs of a pod, because its successor is recorded before the cluster has met it. */
+    private Map<String, Set<NodeId>> idsOfSnapshots() {
+        Map<String, Set<NodeId>> ids = new HashMap<>();
+        for (Snapshot snapshot : snapshots) {
+            snapshot.placement().ifPresent(placement -> {
+                placement.positions().values().forEach(node -> ids.computeIfAbsent(node.podName(), _ -> new HashSet<>()).add(node.id()));
+                ids.computeIfAbsent(placement.podName(), _ -> new HashSet<>()).addAll(snapshot.predecessors());
+            });
+        }
+        return ids;
     }
 
     private void askForOtherRequests(MemberSearch members) {

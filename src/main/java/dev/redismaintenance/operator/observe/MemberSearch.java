@@ -83,6 +83,8 @@ final class MemberSearch {
     private final Map<String, Asked> borrowed = new HashMap<>();
     /** The pods that the cluster does not accept. A server that is asked later may list them. */
     private final Map<String, Unlisted> unlisted = new LinkedHashMap<>();
+    /** By pod, the node IDs that the snapshots have recorded for it. */
+    private Map<String, Set<NodeId>> snapshots = Map.of();
     /** The controller of the silent pod whose cluster was looked for. */
     private Optional<Reach.Controller> around = Optional.empty();
 
@@ -132,9 +134,15 @@ final class MemberSearch {
         wider.strangers.putAll(strangers);
         wider.borrowed.putAll(borrowed);
         wider.unlisted.putAll(unlisted);
+        wider.snapshots = snapshots;
         wider.asked.put(pod, wider.strangers.remove(pod));
         wider.setAsideUnlisted();
         return wider;
+    }
+
+    /** Lets a pod count that a snapshot has recorded as a member, also if its server has lost its files. */
+    void relyOn(Map<String, Set<NodeId>> recorded) {
+        snapshots = recorded;
     }
 
     /** Sets aside the empty servers that were asked by name, and that the cluster does not know. */
@@ -233,7 +241,7 @@ final class MemberSearch {
     private void setAsideUnlisted() {
         unlisted.forEach((pod, one) -> asked.put(pod, one.answer()));
         unlisted.clear();
-        UnlistedPods.among(probes()).forEach((pod, why) -> unlisted.put(pod,
+        UnlistedPods.among(probes(), snapshots).forEach((pod, why) -> unlisted.put(pod,
                 new Unlisted(asked.remove(pod), new ServerException(ServerException.Kind.Refused, why))));
         told = Optional.empty();
     }

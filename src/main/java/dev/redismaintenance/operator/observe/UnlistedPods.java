@@ -24,35 +24,43 @@ import java.util.stream.Collectors;
  * <ul>
  * <li>it lists the pod's node at the pod's address or hostname, or is just meeting the pod;
  * <li>the pod belongs to a StatefulSet of the nodes that it lists. Such a pod may have a new address, or have lost its disk;
+ * <li>it lists a node that a snapshot has recorded in the pod, and that answers nowhere else. The only pod of a StatefulSet for
+ *     spares returns that way;
  * <li>its nodes are not of a single StatefulSet, and the pod is named as their pods are;
  * <li>or it has contact with the pod's node at an announced address, which is no other pod's.
  * </ul>
  *
- * <p>The last two do not hold for a node ID with which several pods answer. A cluster accepts what one of its servers accepts.
+ * <p>The last three do not hold for a node ID with which several pods answer. A cluster accepts what one of its servers accepts.
  */
 final class UnlistedPods {
     private final List<Probe> probes;
     private final List<Probe> answered;
+    private final Map<String, Set<NodeId>> recorded;
     private final Map<NodeId, List<Probe>> byId;
     /** By pod, the pods that its server accepts, directly or through others. Each includes the pod itself. */
     private final Map<String, Set<String>> clusters = new HashMap<>();
 
-    private UnlistedPods(List<Probe> probes, List<Probe> answered) {
+    private UnlistedPods(List<Probe> probes, List<Probe> answered, Map<String, Set<NodeId>> recorded) {
+        this.recorded = recorded;
         this.probes = probes;
         this.answered = answered;
         this.byId = answered.stream()
                 .collect(Collectors.groupingBy(probe -> report(probe).id()));
     }
 
-    /** Returns the pods whose answers must not count, each with the reason and the way out. */
-    static Map<String, String> among(List<Probe> probes) {
+    /**
+     * Returns the pods whose answers must not count, each with the reason and the way out.
+     *
+     * @param recorded by pod, the node IDs that the snapshots have recorded for it
+     */
+    static Map<String, String> among(List<Probe> probes, Map<String, Set<NodeId>> recorded) {
         List<Probe> answered =
                 probes.stream().filter(probe -> probe.report().isPresent()).toList();
         if (answered.stream()
                 .allMatch(probe -> areSiblings(probe.pod(), answered.getFirst().pod()))) {
             return Map.of();
         }
-        return new UnlistedPods(probes, answered).find();
+        return new UnlistedPods(probes, answered, recorded).find();
     }
 
     static boolean areSiblings(PodFacts one, PodFacts other) {
@@ -144,8 +152,16 @@ final class UnlistedPods {
         }
         boolean inContact = row.filter(found -> found.linkUp() && !found.failing() && !found.addressUnknown())
                 .isPresent();
-        return isNamedLike(members, pod, row.isPresent())
+        return replacesLostNode(witness, probe)
+                || isNamedLike(members, pod, row.isPresent())
                 || (inContact && probes.stream().noneMatch(other -> SharedNodeIds.names(row.get(), other.pod())));
+    }
+
+    /** A snapshot alone is no evidence, because anyone who may write ConfigMaps can make one. */
+    private boolean replacesLostNode(Probe witness, Probe probe) {
+        return recorded.getOrDefault(name(probe), Set.of()).stream()
+                .anyMatch(id -> report(witness).row(id).isPresent()
+                        && (id.equals(report(probe).id()) || !byId.containsKey(id)));
     }
 
     /** Returns the pods of the witness and of the nodes that it lists, without those that answer with this ID. */

@@ -194,7 +194,7 @@ class PodPasswordLoginsTest {
     void a_rotated_secret_is_explained_and_used_as_soon_as_the_server_has_it() throws Exception {
         PodFacts pod = pod(ENV);
         cluster.secrets.put("auth", Map.of("pw", "new-s3cret"));
-        assertFails(pod, "If the Secret has changed and the clients use its new value, add that to the server");
+        assertFails(pod, "If the Secret has changed and the clients use its new value, add it");
         required = "new-s3cret";
         assertEquals(Optional.of("new-s3cret"), observe(pod).password());
     }

@@ -15,6 +15,7 @@ import dev.redismaintenance.cluster.pod.Reach;
 import dev.redismaintenance.cluster.view.Probe;
 import dev.redismaintenance.memory.Values;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,6 +33,7 @@ class UnlistedPodsTest {
     private static final String ONE_SET = "cache-0/cache cache-1/cache cache-2/cache";
 
     private final List<Probe> probes = new ArrayList<>();
+    private final Map<String, Set<NodeId>> recorded = new HashMap<>();
 
     @ParameterizedTest
     @CsvSource({
@@ -50,6 +52,16 @@ class UnlistedPodsTest {
         cluster(members, PODS);
         answer(empty, 9, 9, PODS, List.of());
         assertEquals(accepted ? Set.of() : Set.of(empty.split("/")[0]), unlisted());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"spare-0, 4, true", "spare-0, 1, false", "spare-0, 7, false", "other-0, 4, false"})
+    void an_empty_spare_may_return_if_its_recorded_node_is_listed_and_lost(String pod, int node, boolean accepted) {
+        answer("cache-0/cache", 1, 1, PODS, rows(4, PODS));
+        answer("cache-1/cache", 2, 2, PODS, rows(4, PODS));
+        answer("spare-0/spare", 9, 9, PODS, List.of());
+        recorded.put(pod, Set.of(row(node, PODS, "master").id()));
+        assertEquals(accepted ? Set.of() : Set.of("spare-0"), unlisted());
     }
 
     @Test
@@ -95,8 +107,8 @@ class UnlistedPodsTest {
     }
 
     private Set<String> unlisted() {
-        Set<String> found = UnlistedPods.among(probes).keySet();
-        assertEquals(found, UnlistedPods.among(probes.reversed()).keySet(), "the order of the answers does not matter");
+        Set<String> found = UnlistedPods.among(probes, recorded).keySet();
+        assertEquals(found, UnlistedPods.among(probes.reversed(), recorded).keySet(), "the order of the answers does not matter");
         return found;
     }
 

@@ -143,6 +143,23 @@ class ForeignPodTest {
     }
 
     @Test
+    void a_member_with_another_name_joins_again_after_it_has_lost_its_files() throws ServerException {
+        MaintenanceLoop operator = operatorBesideForeignPod("web");
+        world.cluster.personMeets("cache-0", world.cluster.ip(FOREIGN));
+        world.cluster.tick(10);
+        world.kubernetes.apply("patch", FOREIGN, spec -> {});
+        world.untilReady(operator, "patch", Reason.InMaintenance);
+        world.cluster.kill(FOREIGN);
+        world.pods.recreateEmpty(FOREIGN);
+        assertTrue(report(FOREIGN).alone());
+
+        world.kubernetes.delete("patch");
+
+        world.until(operator, "ended", () -> world.kubernetes.names().isEmpty());
+        assertTrue(world.cluster.isMember(FOREIGN));
+    }
+
+    @Test
     void the_refused_maintenance_of_a_foreign_pod_does_not_hold_up_the_cluster() {
         MaintenanceLoop operator = operatorBesideForeignPod("cache");
         answer = () -> report("cache-1").at(world.cluster.ip(FOREIGN));

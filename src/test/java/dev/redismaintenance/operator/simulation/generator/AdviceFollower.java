@@ -4,6 +4,8 @@ import dev.redismaintenance.api.ConditionStatus;
 import dev.redismaintenance.api.ProtectedClusterStatus;
 import dev.redismaintenance.api.ProtectedClusterStatus.ClusterCondition;
 import dev.redismaintenance.cluster.NodeId;
+import dev.redismaintenance.operator.drains.Disruption;
+import dev.redismaintenance.operator.simulation.world.DelayedCall;
 import dev.redismaintenance.operator.simulation.world.InMemoryKubernetes;
 import dev.redismaintenance.operator.simulation.world.Owner;
 import dev.redismaintenance.operator.simulation.world.ProtectionReports;
@@ -201,7 +203,14 @@ final class AdviceFollower {
             return;
         }
         run.namespace.pods.scheduler().preferOnce(replica, worker.get());
-        run.delete(replica);
+        // As kubectl does, the person asks the webhook. The operator then joins a replica that returns without its files.
+        DelayedCall call = new DelayedCall(run.namespace, replica, Disruption.Kind.DELETION);
+        while (!call.act()) {
+            second.run();
+        }
+        if (call.response().refusal().isEmpty()) {
+            run.delete(replica);
+        }
     }
 
     private void addReplica(String primary) {
