@@ -25,14 +25,14 @@ spec:
     - name: changesLabels
       expression: >-
         [variables.labels, variables.oldLabels].exists(keys, keys.exists(key,
-          key.startsWith('redis-maintenance.dev/') && key != 'redis-maintenance.dev/rladmin'
-          && !(key in variables.labels && key in variables.oldLabels && variables.labels[key] == variables.oldLabels[key])))
+        key.startsWith('redis-maintenance.dev/') && key != 'redis-maintenance.dev/rladmin'
+        && !(key in variables.labels && key in variables.oldLabels && variables.labels[key] == variables.oldLabels[key])))
     # So does the REST API with its annotations.
     - name: changesNotes
       expression: >-
         [variables.notes, variables.oldNotes].exists(keys, keys.exists(key,
-          key.startsWith('redis-maintenance.dev/') && !key.startsWith('redis-maintenance.dev/rest-')
-          && !(key in variables.notes && key in variables.oldNotes && variables.notes[key] == variables.oldNotes[key])))
+        key.startsWith('redis-maintenance.dev/') && !key.startsWith('redis-maintenance.dev/rest-')
+        && !(key in variables.notes && key in variables.oldNotes && variables.notes[key] == variables.oldNotes[key])))
     # The maintenance of a worker evicts the pods of the resources that it owns, and passes its overrideGates on to them.
     - { name: addsOwner, expression: "variables.owners.exists(owner, owner.kind == 'NodeMaintenance' && !(owner in variables.oldOwners))" }
     - name: keepsRecords
@@ -81,9 +81,9 @@ spec:
     - name: sets-record
       expression: >-
         has(object.metadata.annotations) && ['redis-maintenance.dev/asked-to-leave', 'redis-maintenance.dev/eviction-admitted',
-          'redis-maintenance.dev/maintenance', 'redis-maintenance.dev/nothing-to-hand-over'].exists(key,
-          key in object.metadata.annotations && !(has(oldObject.metadata.annotations) && key in oldObject.metadata.annotations
-          && object.metadata.annotations[key] == oldObject.metadata.annotations[key]))
+        'redis-maintenance.dev/maintenance', 'redis-maintenance.dev/nothing-to-hand-over'].exists(key,
+        key in object.metadata.annotations && !(has(oldObject.metadata.annotations) && key in oldObject.metadata.annotations
+        && object.metadata.annotations[key] == oldObject.metadata.annotations[key]))
   validations:
     - expression: >-
         authorizer.group('redis-maintenance.dev').resource('nodemaintenances').subresource('status').namespace(request.namespace)
