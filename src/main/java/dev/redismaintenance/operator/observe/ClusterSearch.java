@@ -124,7 +124,11 @@ final class ClusterSearch implements ClusterDiscovery.Start {
         Map<String, Set<NodeId>> ids = new HashMap<>();
         for (Snapshot snapshot : snapshots) {
             snapshot.placement().ifPresent(placement -> {
-                placement.positions().values().forEach(node -> ids.computeIfAbsent(node.podName(), _ -> new HashSet<>()).add(node.id()));
+                placement
+                        .positions()
+                        .values()
+                        .forEach(node -> ids.computeIfAbsent(node.podName(), _ -> new HashSet<>())
+                                .add(node.id()));
                 ids.computeIfAbsent(placement.podName(), _ -> new HashSet<>()).addAll(snapshot.predecessors());
             });
         }

@@ -108,7 +108,10 @@ class UnlistedPodsTest {
 
     private Set<String> unlisted() {
         Set<String> found = UnlistedPods.among(probes, recorded).keySet();
-        assertEquals(found, UnlistedPods.among(probes.reversed(), recorded).keySet(), "the order of the answers does not matter");
+        assertEquals(
+                found,
+                UnlistedPods.among(probes.reversed(), recorded).keySet(),
+                "the order of the answers does not matter");
         return found;
     }
 

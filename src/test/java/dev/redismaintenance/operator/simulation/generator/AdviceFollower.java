@@ -203,7 +203,8 @@ final class AdviceFollower {
             return;
         }
         run.namespace.pods.scheduler().preferOnce(replica, worker.get());
-        // As kubectl does, the person asks the webhook. The operator then joins a replica that returns without its files.
+        // As kubectl does, the person asks the webhook. The operator then joins a replica that returns without its
+        // files.
         DelayedCall call = new DelayedCall(run.namespace, replica, Disruption.Kind.DELETION);
         while (!call.act()) {
             second.run();
