@@ -31,11 +31,11 @@ import java.util.stream.Stream;
 final class NamedSecretPolicy {
     private final Kubernetes kubernetes;
     private final String namespace;
-    private final Map<String, Set<Key>> ofStatefulSets = new HashMap<>();
+    private final Map<String, Set<NamedKey>> ofStatefulSets = new HashMap<>();
     private final Map<String, Boolean> labelled = new HashMap<>();
 
     /** A key of a Secret. */
-    record Key(String secret, String name) {}
+    record NamedKey(String secret, String name) {}
 
     NamedSecretPolicy(Kubernetes kubernetes, String namespace) {
         this.kubernetes = kubernetes;
@@ -43,22 +43,22 @@ final class NamedSecretPolicy {
     }
 
     /** Returns the keys whose values a server receives in a login. */
-    static List<Key> keysOf(AuthSpec auth) {
+    static List<NamedKey> keysOf(AuthSpec auth) {
         return Stream.concat(Stream.ofNullable(auth.getPasswordKey()), present(auth.getUsernameKey()))
-                .map(key -> new Key(auth.getSecretName(), key))
+                .map(key -> new NamedKey(auth.getSecretName(), key))
                 .toList();
     }
 
-    private static Stream<Key> keysOf(ConnectionSpec spec) {
+    private static Stream<NamedKey> keysOf(ConnectionSpec spec) {
         return Stream.concat(
                 Stream.ofNullable(spec.getAuth()).flatMap(auth -> keysOf(auth).stream()),
                 Stream.ofNullable(spec.getTls()).flatMap(NamedSecretPolicy::keysOf));
     }
 
-    private static Stream<Key> keysOf(TlsSpec tls) {
+    private static Stream<NamedKey> keysOf(TlsSpec tls) {
         return Stream.concat(
-                present(tls.getCaSecretName()).map(secret -> new Key(secret, Connections.CA)),
-                present(tls.getCertSecretName()).map(secret -> new Key(secret, Connections.KEY)));
+                present(tls.getCaSecretName()).map(secret -> new NamedKey(secret, Connections.CA)),
+                present(tls.getCertSecretName()).map(secret -> new NamedKey(secret, Connections.KEY)));
     }
 
     private static Stream<String> present(String name) {
@@ -67,7 +67,7 @@ final class NamedSecretPolicy {
 
     /** Throws if the pod's annotation names a Secret that is not allowed. The message does not tell whether it exists. */
     void requireAllowed(PodFacts pod, ConnectionSpec annotation) throws KubernetesException, InvalidConnection {
-        for (Key key : keysOf(annotation).toList()) {
+        for (NamedKey key : keysOf(annotation).toList()) {
             if (!allows(pod, key)) {
                 throw new InvalidConnection("the annotation " + PodReader.CONNECTION + " of pod " + pod.name()
                         + " names the Secret " + key.secret() + ", but the pod does not use its key '" + key.name()
@@ -85,7 +85,7 @@ final class NamedSecretPolicy {
                 + PodReader.CONNECTION + "=true";
     }
 
-    synchronized boolean allows(PodFacts pod, Key key) throws KubernetesException {
+    synchronized boolean allows(PodFacts pod, NamedKey key) throws KubernetesException {
         if (pod.reach().immutable().receives(key.secret(), key.name())) {
             return true;
         }
@@ -93,7 +93,7 @@ final class NamedSecretPolicy {
         return (set.isPresent() && namedBy(set.get()).contains(key)) || isLabelled(key.secret());
     }
 
-    private Set<Key> namedBy(String set) throws KubernetesException {
+    private Set<NamedKey> namedBy(String set) throws KubernetesException {
         if (!ofStatefulSets.containsKey(set)) {
             ofStatefulSets.put(
                     set,

@@ -6,7 +6,7 @@ import dev.redismaintenance.cluster.node.NodeRow;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.pod.PodReader;
-import dev.redismaintenance.operator.connect.NamedSecretPolicy.Key;
+import dev.redismaintenance.operator.connect.NamedSecretPolicy.NamedKey;
 import dev.redismaintenance.server.ConnectionSettings;
 import dev.redismaintenance.server.Endpoint;
 import dev.redismaintenance.server.ServerException;
@@ -35,11 +35,11 @@ public final class PasswordRecipients {
     private final NamedSecretPolicy policy;
     private final Optional<RequestedConnection> requested;
     private final AcceptedCredentials<Login> accepted;
-    private final Map<List<Key>, Set<String>> listed = new ConcurrentHashMap<>();
+    private final Map<List<NamedKey>, Set<String>> listed = new ConcurrentHashMap<>();
     private final Set<Recipient> withheld = ConcurrentHashMap.newKeySet();
     private final Queue<KubernetesException> failures = new ConcurrentLinkedQueue<>();
 
-    private record Recipient(List<Key> login, PodFacts pod, String host, int port) {}
+    private record Recipient(List<NamedKey> login, PodFacts pod, String host, int port) {}
 
     PasswordRecipients(
             NamedSecretPolicy policy, Optional<RequestedConnection> requested, AcceptedCredentials<Login> accepted) {
@@ -78,7 +78,7 @@ public final class PasswordRecipients {
     }
 
     /** The address of a failing node may belong to another pod by now, and anyone can begin a handshake. */
-    private void noteMembers(List<Key> login, NodeReport report) {
+    private void noteMembers(List<NamedKey> login, NodeReport report) {
         Set<String> places = listed.computeIfAbsent(login, _ -> ConcurrentHashMap.newKeySet());
         for (NodeRow row : report.rows()) {
             if (row.failing() || row.handshake() || row.addressUnknown()) {
@@ -92,11 +92,11 @@ public final class PasswordRecipients {
 
     private final class Guard implements LoginStrategy {
         private final ConnectionChoice choice;
-        private final List<Key> login;
+        private final List<NamedKey> login;
         private final LoginStrategy logins;
         private final Set<List<Object>> sent = ConcurrentHashMap.newKeySet();
 
-        Guard(ConnectionChoice choice, List<Key> login, LoginStrategy logins) {
+        Guard(ConnectionChoice choice, List<NamedKey> login, LoginStrategy logins) {
             this.choice = choice;
             this.login = login;
             this.logins = logins;
@@ -148,7 +148,7 @@ public final class PasswordRecipients {
 
         private boolean isAllowed(PodFacts pod) {
             try {
-                for (Key key : login) {
+                for (NamedKey key : login) {
                     if (!policy.allows(pod, key)) {
                         return false;
                     }
