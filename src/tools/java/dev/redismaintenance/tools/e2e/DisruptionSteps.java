@@ -3,6 +3,7 @@ package dev.redismaintenance.tools.e2e;
 import dev.redismaintenance.ground.Waiting;
 import io.fabric8.kubernetes.client.readiness.Readiness;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -61,7 +62,9 @@ final class DisruptionSteps {
         awaitRest();
         deletePrimary();
         awaitRest();
-        List<String> warnings = operator.warnings();
+        // The events of earlier stories last for an hour.
+        String created = Kube.in("get", SampleCluster.STATEFUL_SET, "-o", "jsonpath={.metadata.creationTimestamp}");
+        List<String> warnings = operator.warnings(Instant.parse(created.strip()));
         require(warnings.isEmpty(), "the operator has warned: " + warnings);
     }
 

@@ -3,6 +3,7 @@ package dev.redismaintenance.tools.e2e;
 import dev.redismaintenance.chart.Chart;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import java.time.Instant;
 import java.util.List;
 
 /** Stops, starts and places the two pods of the operator. */
@@ -68,10 +69,12 @@ record OperatorPods(KubernetesClient client, List<String> workers) {
         }
     }
 
-    /** Returns the warning events that the operator has created, in any namespace. */
-    List<String> warnings() {
+    /** Returns the warning events that the operator has created since this time, in any namespace. */
+    List<String> warnings(Instant since) {
         return client.v1().events().inAnyNamespace().withField("type", "Warning").list().getItems().stream()
                 .filter(event -> Chart.NAME.equals(event.getSource().getComponent()))
+                .filter(event -> !Instant.parse(event.getMetadata().getCreationTimestamp())
+                        .isBefore(since))
                 .map(event -> event.getReason() + ": " + event.getMessage())
                 .toList();
     }
