@@ -62,7 +62,8 @@ class MountedConfigurationIT {
                 RedisCluster cluster = spec(ground, "valkey:9.1", FILE + "masterauth " + PASSWORD)
                         .layout("worker-1", NODE, "worker-3", "worker-3", "worker-1", NODE)
                         .create();
-                ChartRelease release = new ChartRelease(ground, "automatic: { enabled: true, cordonSeconds: 0 }\n")) {
+                ChartRelease release =
+                        new ChartRelease(ground, "automatic: { cordonSeconds: 0, webhook: { enabled: false } }\n")) {
             changeVariable(ground);
             defineProtectedClusters(ground);
             release.install();
