@@ -96,15 +96,12 @@ class MountedConfigurationIT {
             cluster.pods().forEach(pod -> set(cluster, pod, "masterauth", ""));
             cluster.pods().subList(3, 6).forEach(pod -> forgetCopy(cluster, pod));
             // A changed annotation has the cluster checked at once.
-            ground.client
-                    .apps()
-                    .statefulSets()
-                    .inNamespace(ground.namespace)
-                    .withName("cache")
-                    .edit(set -> set.edit()
+            Ground.edit(
+                    ground.client.pods().inNamespace(ground.namespace).withName("cache-0"),
+                    pod -> new PodBuilder(pod)
                             .editMetadata()
                             .addToAnnotations("redis-maintenance.dev/placement", "keep")
-                            .and()
+                            .endMetadata()
                             .build());
             String verdict = Awaitility.await("the verdict")
                     .atMost(Duration.ofMinutes(3))
