@@ -208,7 +208,7 @@ class MountedConfigurationIT {
     /** Lets the replica follow the primary of the next shard, from which it has never had a copy. */
     private static void forgetCopy(RedisCluster cluster, String pod) {
         try (Jedis server = cluster.jedis(pod)) {
-            server.clusterReplicate(cluster.nodeId("cache-" + (cluster.pods().indexOf(pod) + 2) % 3));
+            server.clusterReplicate(cluster.nodeId("cache-" + (cluster.pods().indexOf(pod) + 1) % 3));
         }
     }
 
