@@ -88,9 +88,7 @@ record WorkloadGroup(Optional<StoredProtectedCluster> report, List<OptedInWorklo
         Set<String> linked = workloadsOf(view);
         boolean complete = !view.blind()
                 && view.all().stream().allMatch(member -> member.pod().isPresent());
-        // Keep a workload that has lost the annotation "automatic". It stays protected only because the
-        // ProtectedCluster
-        // lists it.
+        // A workload that has lost its annotation stays, because only the ProtectedCluster keeps it protected.
         Predicate<OptedInWorkload> stays = workload -> linked.contains(workload.name())
                 || !complete
                 || workload.inherited()

@@ -115,14 +115,19 @@ class ForeignPodTest {
         assertTrue(world.message("patch").contains("does not list pod web-0"), world.message("patch"));
     }
 
-    @Test
-    void no_server_meets_a_foreign_pod_whose_snapshot_names_the_nodes_of_the_cluster() throws ServerException {
+    private MaintenanceLoop joinAndStopInMaintenance() throws ServerException {
         MaintenanceLoop operator = operatorBesideForeignPod("web");
         world.cluster.personMeets("cache-0", world.cluster.ip(FOREIGN));
         world.cluster.tick(10);
         world.kubernetes.apply("patch", FOREIGN, spec -> {});
         world.untilReady(operator, "patch", Reason.InMaintenance);
         world.cluster.kill(FOREIGN);
+        return operator;
+    }
+
+    @Test
+    void no_server_meets_a_foreign_pod_whose_snapshot_names_the_nodes_of_the_cluster() throws ServerException {
+        MaintenanceLoop operator = joinAndStopInMaintenance();
         world.cluster.personForgets(FOREIGN);
         world.pods.recreateEmpty(FOREIGN);
         world.pods.inStatefulSet(FOREIGN, "cache");
@@ -144,12 +149,7 @@ class ForeignPodTest {
 
     @Test
     void a_member_with_another_name_joins_again_after_it_has_lost_its_files() throws ServerException {
-        MaintenanceLoop operator = operatorBesideForeignPod("web");
-        world.cluster.personMeets("cache-0", world.cluster.ip(FOREIGN));
-        world.cluster.tick(10);
-        world.kubernetes.apply("patch", FOREIGN, spec -> {});
-        world.untilReady(operator, "patch", Reason.InMaintenance);
-        world.cluster.kill(FOREIGN);
+        MaintenanceLoop operator = joinAndStopInMaintenance();
         world.pods.recreateEmpty(FOREIGN);
         assertTrue(report(FOREIGN).alone());
 
