@@ -84,14 +84,16 @@ webhooks:
           && !(request.userInfo.username.endsWith(':redis-maintenance-operator')
           && authorizer.group('admissionregistration.k8s.io').resource('validatingwebhookconfigurations')
           .name('redis-maintenance-operator-webhook').check('patch').allowed())
+      # A pod does not show that its StatefulSet has opted in, so each pod of a StatefulSet counts.
       - name: redis-maintenance.dev/running-server
         expression: >-
           !has(oldObject.metadata.deletionTimestamp) && has(oldObject.status.podIP) && oldObject.status.phase in ['Pending', 'Running']
           && ((has(oldObject.metadata.annotations) && 'redis-maintenance.dev/automatic' in oldObject.metadata.annotations)
+          || (has(oldObject.metadata.ownerReferences) && oldObject.metadata.ownerReferences.exists(o, o.kind == 'StatefulSet'))
           || oldObject.spec.containers.exists(c, c.image.matches('(redis|valkey)[^/]*$')
           || (has(c.ports) && c.ports.exists(p, p.containerPort == 6379 || (has(p.name) && p.name.matches('redis|valkey'))))
-          || (has(c.command) && c.command.exists(word, word.matches('(redis|valkey)-server')))
-          || (has(c.args) && c.args.exists(word, word.matches('(redis|valkey)-server')))))
+          || (has(c.command) && c.command.exists(word, word.matches('(redis|valkey)-server|^--cluster-enabled')))
+          || (has(c.args) && c.args.exists(word, word.matches('(redis|valkey)-server|^--cluster-enabled')))))
 ---
 # The operator lists here the pods that must stay if a call fails. It has no key webhooks here, so that an upgrade keeps the contents.
 apiVersion: admissionregistration.k8s.io/v1

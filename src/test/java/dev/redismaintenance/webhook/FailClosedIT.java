@@ -358,6 +358,20 @@ class FailClosedIT {
     }
 
     @Test
+    void the_deletion_of_a_protected_pod_that_does_not_look_like_a_server_fails_closed() throws InterruptedException {
+        create("""
+                {apiVersion: v1, kind: Pod, spec: {containers: [{name: main, image: store, command: [/start.sh]}]},
+                 metadata: {name: cache-2,
+                  ownerReferences: [{apiVersion: apps/v1, kind: StatefulSet, name: cache, uid: cache, controller: true}]}}
+                """);
+        stopOperatorBeside(List.of("cache-2"));
+
+        try (KubernetesClient person = as("alice")) {
+            assertFailsClosed(person.pods().inNamespace(ground.namespace).withName("cache-2")::delete);
+        }
+    }
+
+    @Test
     void while_the_operator_is_down_kubernetes_itself_still_deletes_protected_pods() throws InterruptedException {
         String controller = "system:serviceaccount:kube-system:";
         List<String> users = List.of(
