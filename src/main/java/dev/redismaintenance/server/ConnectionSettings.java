@@ -30,7 +30,7 @@ public record ConnectionSettings(Optional<String> user, Optional<String> passwor
      * @param caPem      PEM of the authorities to trust; empty: those that the operator's own trust store holds
      * @param certPem    PEM of the client certificate chain, where the server demands one
      * @param keyPem     PEM of its private key
-     * @param serverName the name the server's certificate must carry; empty: the chain is verified, the name is not
+     * @param serverName the name the server's certificate must carry; empty: any name that {@code caPem} vouches for
      * @param recipient  the pod in whose spec the files were found; empty for configured ones
      */
     public record Tls(Optional<String> caPem, Optional<String> certPem, Optional<String> keyPem, Optional<String> serverName,
@@ -40,6 +40,15 @@ public record ConnectionSettings(Optional<String> user, Optional<String> passwor
 
         public Tls(Optional<String> caPem, Optional<String> certPem, Optional<String> keyPem, Optional<String> serverName) {
             this(caPem, certPem, keyPem, serverName, Optional.empty());
+        }
+
+        /** Returns whether nothing tells the server's certificate from any other certificate of a public authority. */
+        public boolean lacksIdentity() {
+            return caPem.isEmpty() && serverName.isEmpty();
+        }
+
+        public Tls expecting(String name) {
+            return new Tls(caPem, certPem, keyPem, Optional.of(name), recipient);
         }
 
         public Tls onlyFor(LoginAddressCheck pod) {

@@ -66,7 +66,8 @@ final class PodCertificateLogins implements LoginStrategy {
         List<Tls> present = List.of();
         Optional<ServerException> failure = Optional.empty();
         try {
-            present = found ? ownFiles(pod) : List.of(server.settings().tls().orElseThrow());
+            present = withServerName(
+                    pod, found ? ownFiles(pod) : List.of(server.settings().tls().orElseThrow()));
         } catch (InvalidConnection e) {
             failure = Optional.of(new ServerException(Kind.SettingsInvalid, e.getMessage(), e));
         }
@@ -90,13 +91,28 @@ final class PodCertificateLogins implements LoginStrategy {
     }
 
     private NodeReport askWith(Tls tls, PodFacts pod, Endpoint server, Question question) throws ServerException {
-        boolean own = tls.keyPem().isPresent() && !server.settings().tls().equals(Optional.of(tls));
+        boolean own = tls.keyPem().isPresent()
+                && !server.settings().tls().flatMap(Tls::keyPem).equals(tls.keyPem());
         Endpoint secured = new Endpoint(
                 server.host(), server.port(), server.settings().with(own ? tls.onlyFor(recipients.apply(pod)) : tls));
         used.put(List.of(pod.name(), server), secured);
         NodeReport report = logins.ask(pod, secured, question);
         accepted.remember(pod, tls);
         return report;
+    }
+
+    /**
+     * A public authority vouches only for a name, so the server must have one of the certificate that its pod mounts.
+     * Unlike the certificate itself, the name outlasts a renewal.
+     */
+    private List<Tls> withServerName(PodFacts pod, List<Tls> settings) throws InvalidConnection {
+        if (settings.stream().noneMatch(Tls::lacksIdentity)) {
+            return settings;
+        }
+        Optional<String> name = read(keys(files(pod).certificate())).flatMap(SubjectAlternativeName::firstOf);
+        return settings.stream()
+                .map(tls -> name.map(tls::expecting).orElse(tls))
+                .toList();
     }
 
     private static boolean isTlsFailure(ServerException e) {

@@ -35,7 +35,7 @@ final class TlsWords {
             String message = String.valueOf(cause.getMessage());
             if (message.startsWith("No subject alternative") || message.startsWith("No name matching")) {
                 return "the server's certificate is not valid for the name " + settings.tls().flatMap(ConnectionSettings.Tls::serverName).orElse("")
-                        + " in tls.serverName of the connection settings";
+                        + " in tls.serverName of the connection settings, or else in the certificate that its pod mounts";
             }
             // the second: an authority of that name is trusted, and it has another key
             if (cause instanceof CertPathBuilderException || cause instanceof CertPathValidatorException) {

@@ -55,6 +55,12 @@ final class Transport implements AutoCloseable {
         Socket raw = dial(server, connectTimeout);
         try {
             Socket socket = tls.isPresent() ? secured(raw, server, context.get(), name, connectTimeout) : raw;
+            // Anybody can get a public certificate for some name. This follows the handshake, whose errors say more.
+            if (tls.filter(ConnectionSettings.Tls::lacksIdentity).isPresent()) {
+                Deadline.closeQuietly(raw);
+                throw new ServerException(Kind.TlsMismatch, server + " has a certificate of a public authority, and the operator knows no "
+                        + "name to expect in it: set tls.serverName in the connection settings");
+            }
             socket.setSoTimeout((int) readTimeout.toMillis());
             return new Transport(server, connectTimeout, raw, socket);
         } catch (IOException e) {

@@ -14,11 +14,15 @@ import dev.redismaintenance.server.Flavour;
 import dev.redismaintenance.server.LocalServer;
 import dev.redismaintenance.server.ServerException;
 import dev.redismaintenance.server.client.JedisServers;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.StringReader;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyStore;
+import java.security.cert.CertificateFactory;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
@@ -43,6 +47,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class TlsOptionsIT {
     private static final String FILES =
             "--port 0 --tls-port 6379 --tls-cert-file /tls/tls.crt --tls-key-file /tls/tls.key ";
+    private static final String TRUST_STORE = "javax.net.ssl.trustStore";
     private static final String AUTHORITY = "--tls-ca-cert-file /tls/ca.crt ";
 
     private final PodsAndSecrets cluster = new PodsAndSecrets();
@@ -129,6 +134,42 @@ class TlsOptionsIT {
                             .tls()
                             .orElseThrow()
                             .keyPem());
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"cache.test,", "*.test.example, is not valid for the name any.test.example", ", knows no name to expect"
+    })
+    void a_certificate_of_a_public_authority_needs_the_name_that_the_pod_mounts(String mounted, String refusal)
+            throws Exception {
+        String arguments = FILES + "--tls-auth-clients no";
+        KeyStore publicAuthorities = KeyStore.getInstance("JKS");
+        publicAuthorities.load(null, null);
+        publicAuthorities.setCertificateEntry(
+                "public",
+                CertificateFactory.getInstance("X.509")
+                        .generateCertificate(
+                                new ByteArrayInputStream(files.remove("ca.crt").getBytes(US_ASCII))));
+        try (OutputStream file = Files.newOutputStream(directory.resolve("public.jks"))) {
+            publicAuthorities.store(file, new char[0]);
+        }
+        System.setProperty(TRUST_STORE, directory.resolve("public.jks").toString());
+        try (LocalServer server = start(Flavour.VALKEY_91, arguments)) {
+            String ofPod = "--port 0 --tls-port 6379" + (mounted == null ? "" : " --tls-cert-file /tls/tls.crt");
+            Optional.ofNullable(mounted)
+                    .map(name -> TestCertificates.forNames(name).secretData().get("tls.crt"))
+                    .ifPresent(pem ->
+                            files.put("tls.crt", new String(Base64.getDecoder().decode(pem), US_ASCII)));
+
+            if (refusal == null) {
+                assertEquals(Denied.NOTHING, servers.denied(connect(server, ofPod, "{secretName: none}")));
+                return;
+            }
+            String message = assertThrows(ServerException.class, () -> connect(server, ofPod, "{secretName: none}"))
+                    .getMessage();
+            assertTrue(message.contains(refusal), message);
+        } finally {
+            System.clearProperty(TRUST_STORE);
         }
     }
 
