@@ -42,4 +42,9 @@ public record Replication(Role role, boolean linkUp, boolean syncing, long offse
             List<ReplicaLink> replicas) {
         this(role, linkUp, syncing, offset, syncReadBytes, syncTotalBytes, outputBytesPerSecond, replicas, Optional.empty(), false, true);
     }
+
+    public Replication withoutSync() {
+        return new Replication(role, linkUp, false, offset, 0, 0, outputBytesPerSecond, replicas, from, failingOver, streaming, fullCopies,
+                streamId);
+    }
 }

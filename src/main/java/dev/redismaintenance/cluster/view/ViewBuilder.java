@@ -6,6 +6,8 @@ import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.node.InSync;
 import dev.redismaintenance.cluster.node.NodeReport;
 import dev.redismaintenance.cluster.node.NodeRow;
+import dev.redismaintenance.cluster.node.ReplicaLink;
+import dev.redismaintenance.cluster.node.Replication;
 import dev.redismaintenance.cluster.slots.OpenSlot;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -213,10 +215,24 @@ public final class ViewBuilder {
                         .min(Comparator.comparing(p -> p.pod().reach().listening().port().filter(port -> port == row.address().port()).isEmpty())))
                 .or(() -> silent().filter(p -> row.id().equals(remembered.get(p.pod().name()))).findFirst())
                 .or(() -> silent().filter(p -> row.podByHostname().filter(p.pod().name()::equals).isPresent()).findFirst());
-        Optional<NodeReport> report = own.flatMap(Probe::report);
+        Optional<NodeReport> report = own.flatMap(Probe::report).map(said -> withTrueSyncState(row, said));
         return new Member(row.id(), row.address(), row.role(), row.primary(), row.slots(), row.configEpoch(),
                 failing.contains(row.id()), inSync(row, report), report.filter(NodeReport::alone).isPresent(),
                 probe.map(Probe::pod), report, probe.flatMap(Probe::problem));
+    }
+
+    /**
+     * Valkey 9.1 reports {@code master_sync_in_progress:1} all the time while its primary refuses its login (measured on
+     * 9.1.2). So a copy of which nothing has arrived counts only if the primary may be making one.
+     */
+    private NodeReport withTrueSyncState(NodeRow row, NodeReport said) {
+        Replication own = said.replication();
+        if (!own.syncing() || said.loading() || own.syncReadBytes() > 0 || own.syncTotalBytes() > 0) {
+            return said;
+        }
+        boolean primaryIsIdle = row.primary().flatMap(this::probeOf).flatMap(Probe::report)
+                .filter(primary -> primary.replication().replicas().stream().allMatch(ReplicaLink::online)).isPresent();
+        return primaryIsIdle ? said.with(own.withoutSync(), said.rows()) : said;
     }
 
     private java.util.stream.Stream<Probe> silent() {

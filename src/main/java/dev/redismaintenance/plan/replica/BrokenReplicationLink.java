@@ -1,7 +1,5 @@
 package dev.redismaintenance.plan.replica;
 
-import dev.redismaintenance.cluster.node.ReplicaLink;
-import dev.redismaintenance.cluster.node.Replication;
 import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.plan.Decision;
@@ -47,20 +45,10 @@ public final class BrokenReplicationLink {
     public static boolean isDown(Member replica, Member primary) {
         return replica.replicaOf(primary.id())
                 && replica.report()
-                        .filter(r ->
-                                !r.loading() && !r.replication().linkUp() && !receivesCopy(r.replication(), primary))
+                        .filter(r -> !r.loading()
+                                && !r.replication().linkUp()
+                                && !r.replication().syncing())
                         .isPresent();
-    }
-
-    /**
-     * Valkey 9.1 reports {@code master_sync_in_progress:1} all the time while its primary refuses its login (measured on
-     * 9.1.2). So a copy of which nothing has arrived counts only if the primary is making a copy.
-     */
-    private static boolean receivesCopy(Replication replica, Member primary) {
-        boolean primaryIsIdle = primary.report()
-                .filter(report -> report.replication().replicas().stream().allMatch(ReplicaLink::online))
-                .isPresent();
-        return replica.syncing() && (replica.syncReadBytes() > 0 || replica.syncTotalBytes() > 0 || !primaryIsIdle);
     }
 
     /**

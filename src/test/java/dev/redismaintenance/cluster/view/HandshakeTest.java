@@ -43,6 +43,10 @@ class HandshakeTest {
     }
 
     private static Probe probe(int node, NodeRow... rows) {
+        return probe(node, new Replication(Role.PRIMARY, true, false, 0, 0, 0, 0, List.of()), rows);
+    }
+
+    static Probe probe(int node, Replication replication, NodeRow... rows) {
         return Probe.answered(
                 Values.podFacts(
                         "cache-" + node,
@@ -64,13 +68,13 @@ class HandshakeTest {
                         1,
                         0,
                         false,
-                        new Replication(Role.PRIMARY, true, false, 0, 0, 0, 0, List.of()),
+                        replication,
                         Values.memory(0, 0, 0),
                         Map.of(),
                         List.of(rows)));
     }
 
-    private static NodeRow primary(int node, String... flags) {
+    static NodeRow primary(int node, String... flags) {
         return Values.nodeRow(
                 id(node),
                 new Address("10.0.0." + node, 6379),
@@ -82,7 +86,7 @@ class HandshakeTest {
                 Set.of());
     }
 
-    private static NodeId id(int node) {
+    static NodeId id(int node) {
         return new NodeId("%040d".formatted(node));
     }
 }
