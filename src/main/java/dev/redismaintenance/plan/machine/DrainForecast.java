@@ -7,7 +7,6 @@ import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Step;
 import dev.redismaintenance.plan.Trouble;
 import dev.redismaintenance.plan.rehearsal.Rehearsal;
-import dev.redismaintenance.plan.rehearsal.SaveForecast;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -55,15 +54,7 @@ public record DrainForecast(String worker, Outcome outcome, Reason reason, Strin
                     PodText.about(waits.get().pod(), end.message()));
         }
         Outcome otherwise = s.parts().isEmpty() && !s.ignored().isEmpty() ? Outcome.NO_CLUSTER_NODE : Outcome.FREE;
-        return unsaved(s).or(() -> cost(s)).orElseGet(() -> free(s.kubernetesNode(), otherwise));
-    }
-
-    /** Returns the forecast for a drain that would move slots, and then stall because their target cannot save. */
-    private static Optional<DrainForecast> unsaved(WorkerSituation s) {
-        return s.rehearsed().stream()
-                .flatMap(pod -> SaveForecast.of(pod.rehearsal()).stream())
-                .findFirst()
-                .map(why -> new DrainForecast(s.kubernetesNode(), Outcome.REFUSED, why.reason(), why.message()));
+        return cost(s).orElseGet(() -> free(s.kubernetesNode(), otherwise));
     }
 
     public static DrainForecast free(String worker, Outcome outcome) {

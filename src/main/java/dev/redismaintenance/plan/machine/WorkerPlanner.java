@@ -10,6 +10,7 @@ import dev.redismaintenance.plan.MaintenanceStage;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Step;
 import dev.redismaintenance.plan.rehearsal.Rehearsal;
+import dev.redismaintenance.plan.rehearsal.SaveForecast;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -69,7 +70,13 @@ public final class WorkerPlanner {
         return dryRun
                 ? first(
                         p::inMaintenance,
-                        List.of(one(p::exists), tell, one(p::awaitedByDryRun), one(p::planned), one(p::awaitRelease)))
+                        List.of(
+                                one(p::exists),
+                                tell,
+                                one(p::awaitedByDryRun),
+                                one(p::unsaved),
+                                one(p::planned),
+                                one(p::awaitRelease)))
                 : first(
                         p::inMaintenance,
                         List.of(
@@ -395,6 +402,14 @@ public final class WorkerPlanner {
         return end.reason() == Reason.CountingSlots
                 ? Optional.of(new Decision.Wait(end.reason(), told, end.gates()))
                 : Optional.empty();
+    }
+
+    /** Refuses a dry run that would move slots, and then stall because their target cannot save. */
+    private Optional<Decision> unsaved() {
+        return s.rehearsed().stream()
+                .flatMap(pod -> SaveForecast.of(pod.rehearsal()).stream())
+                .findFirst()
+                .map(why -> Decisions.refuse(why.reason(), why.message()));
     }
 
     /** Returns the result of a dry run, or empty if no step is left to plan. */

@@ -4,6 +4,7 @@ import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.slots.Transfer;
 import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.gate.Room;
+import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.PendingSave;
 import dev.redismaintenance.plan.PendingSaves;
 import dev.redismaintenance.plan.Reason;
@@ -20,6 +21,16 @@ import java.util.stream.Stream;
 public final class SaveForecast {
 
     private SaveForecast() {}
+
+    /** Returns the result of a dry run that would stall for this cause, and for no other. */
+    public static Optional<Decision> refusal(Rehearsal rehearsal) {
+        return of(rehearsal)
+                .filter(any -> !(rehearsal.end() instanceof Decision.Refuse))
+                .map(why -> new Decision.Refuse(
+                        why.reason(),
+                        "dry run: nothing was changed. The maintenance would stall: " + why.message(),
+                        rehearsal.end().gates()));
+    }
 
     /** Returns why the rehearsed maintenance would wait for a save point. */
     public static Optional<Trouble> of(Rehearsal rehearsal) {

@@ -20,6 +20,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that moved keys are on a disk before a pod is released or a maintenance ends. The servers have only RDB files. */
 class SavedKeysTest {
@@ -155,6 +156,22 @@ class SavedKeysTest {
         assertTrue(message.contains("cache-1") && message.contains("+bgsave"), message);
         servers.allowAll("cache-1");
         awaitDrainable(reports, "True");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_dry_run_foresees_a_target_that_the_operator_may_not_ask_to_save(boolean ofWorker) {
+        servers.deny("cache-1", "bgsave");
+        namespace.kubernetes.apply(NAME, ofWorker ? null : SOURCE, spec -> {
+            spec.setNodeName(ofWorker ? "worker-0" : null);
+            spec.setDryRun(true);
+        });
+
+        awaitRefusal("+bgsave");
+        assertEquals(List.of(), servers.changes());
+
+        servers.allowAll("cache-1");
+        namespace.within(120, "the plan", () -> namespace.world.ready(NAME).equals("False Planned"));
     }
 
     @Test
