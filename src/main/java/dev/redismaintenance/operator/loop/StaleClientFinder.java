@@ -106,9 +106,22 @@ record StaleClientFinder(Kubernetes kubernetes, Servers servers, Clock clock, Du
         return new StaleClients.Found(text.message(node.name(), memory.pods()::get));
     }
 
+    /**
+     * A server can list any address as its client. So only the log names a pod of another namespace, which the readers
+     * of the status may have no right to see.
+     */
     private Optional<ClientPod> podAt(MaintenanceInPass r, String host) {
+        String namespace = r.namespace().name();
         try {
-            return kubernetes.podAt(r.namespace().name(), host);
+            Optional<ClientPod> found = kubernetes.podAt(namespace, host);
+            Optional<ClientPod> foreign = found.filter(pod -> !pod.namespace().equals(namespace));
+            foreign.ifPresent(pod -> LOG.info(
+                    "the stale client at {} is pod {}/{} of {}",
+                    host,
+                    pod.namespace(),
+                    pod.name(),
+                    pod.workload().orElse("no controller")));
+            return foreign.isPresent() ? Optional.empty() : found;
         } catch (KubernetesException e) {
             LOG.warn("the pod of the client at {} is not known: {}", host, e.getMessage());
             return Optional.empty();

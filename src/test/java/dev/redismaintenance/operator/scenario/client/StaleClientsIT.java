@@ -9,7 +9,9 @@ import dev.redismaintenance.api.ConditionStatus;
 import dev.redismaintenance.api.ConditionType;
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.app.RunningOperator;
+import dev.redismaintenance.cluster.client.ClientPod;
 import dev.redismaintenance.ground.Traffic;
+import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.pod.MarkText;
 import dev.redismaintenance.operator.loop.Pace;
 import dev.redismaintenance.operator.resource.ConditionList;
@@ -21,8 +23,12 @@ import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.server.LocalServer;
 import dev.redismaintenance.tier.Variants;
 import io.fabric8.kubernetes.api.model.PodBuilder;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -93,6 +99,33 @@ class StaleClientsIT {
                         .withPodIP(staleAddress)
                         .endStatus()
                         .build());
+    }
+
+    @Test
+    void the_status_does_not_name_the_pod_of_a_client_in_another_namespace() {
+        scene = new Scene("valkey:9.1");
+        scene.stopOperator();
+        ClientPod foreign = new ClientPod("payroll", "salaries-0", Optional.of("StatefulSet salaries"));
+        UnaryOperator<Kubernetes> finding = real -> (Kubernetes) Proxy.newProxyInstance(
+                Kubernetes.class.getClassLoader(), new Class<?>[] {Kubernetes.class}, (_, method, arguments) -> {
+                    try {
+                        return method.getName().equals("podAt") ? Optional.of(foreign) : method.invoke(real, arguments);
+                    } catch (InvocationTargetException e) {
+                        throw e.getCause();
+                    }
+                });
+        try (RedirectedClient _ = stale();
+                RunningOperator _ = new RunningOperator(
+                        scene.ground.account(), scene.ground.namespace, finding, s -> s, Pace.DEFAULT)) {
+            scene.maintenances.on(NAME, "cache-0");
+            awaitNamed();
+
+            String message = scene.maintenances
+                    .condition(NAME, ConditionType.StaleClients)
+                    .orElseThrow()
+                    .getMessage();
+            assertTrue(message.endsWith(staleAddress + " (lib-name=Lettuce, lib-ver=6.6.0)"), message);
+        }
     }
 
     @ParameterizedTest
