@@ -179,8 +179,12 @@ public final class OptInResolver {
 
     /** Returns the workloads that have opted in, sorted by name. A StatefulSet counts also while it has no pod. */
     public List<OptedInWorkload> workloads(String namespace) {
+        Set<String> namingTheirPods = pods.in(namespace).stream()
+                .filter(OptInResolver::isNamedAfterOwner)
+                .map(OptedInWorkload::nameOf)
+                .collect(Collectors.toSet());
         Map<String, List<PodFacts>> byName = pods.in(namespace).stream()
-                .filter(pod -> covers(namespace, pod) && !claimsForeignSet(namespace, pod))
+                .filter(pod -> covers(namespace, pod) && !claimsForeignWorkload(namespace, pod, namingTheirPods))
                 .sorted(Comparator.comparing(PodFacts::name))
                 .collect(Collectors.groupingBy(OptedInWorkload::nameOf, TreeMap::new, Collectors.toList()));
         sets.in(namespace).entrySet().stream()
@@ -192,15 +196,24 @@ public final class OptInResolver {
                 .toList();
     }
 
-    /** Someone who may patch one pod must not get another StatefulSet recorded, by naming it as the pod's owner. */
-    private boolean claimsForeignSet(String namespace, PodFacts pod) {
+    /**
+     * Someone who may patch one pod must not get another workload recorded, by naming it as the pod's owner. The name
+     * of a pod cannot change.
+     */
+    private boolean claimsForeignWorkload(String namespace, PodFacts pod, Set<String> namingTheirPods) {
         String name = OptedInWorkload.nameOf(pod);
-        return sets.get(namespace, name).isPresent() && !pod.isNamedAfter(name);
+        return sets.get(namespace, name).isPresent()
+                ? !pod.isNamedAfter(name)
+                : namingTheirPods.contains(name) && !isNamedAfterOwner(pod);
+    }
+
+    private static boolean isNamedAfterOwner(PodFacts pod) {
+        return pod.name().startsWith(OptedInWorkload.nameOf(pod));
     }
 
     /**
-     * Returns a request for each cluster whose placement repair has steps to take, or stored progress to clear. Usually
-     * there is no such cluster, and this method then reads no pods.
+     * Returns a request for each cluster that needs a placement repair or a reconnection. Usually there is no such
+     * cluster, and this method then reads no pods.
      */
     public List<PlacementRepairRequest> repairRequests(String namespace) {
         List<StoredProtectedCluster> due = reports(namespace).stream()
