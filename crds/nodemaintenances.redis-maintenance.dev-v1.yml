@@ -423,10 +423,11 @@ spec:
                     type: "array"
                 type: "object"
               conditions:
-                description: "Ready=True means that the node is in maintenance and\
-                  \ the worker can be serviced safely (with mode \"Off\": that everything\
-                  \ is restored). Reconciling=True: the operator is working. Stalled=True:\
-                  \ a person must act. The other conditions report single steps."
+                description: "Ready=True means that the pod of podName, or the namespace's\
+                  \ cluster nodes on the worker of nodeName, can stop safely (with\
+                  \ mode \"Off\": that everything is restored). Reconciling=True:\
+                  \ the operator is working. Stalled=True: a person must act. The\
+                  \ other conditions report single steps."
                 items:
                   properties:
                     lastTransitionTime:

@@ -40,7 +40,6 @@ spec:
       type: "string"
     - jsonPath: ".status.checkedAt"
       name: "Checked"
-      priority: 1
       type: "date"
     name: "v1alpha1"
     schema:
@@ -103,6 +102,11 @@ spec:
                 description: "The worst finding: an outage, then MaintenanceStalled,\
                   \ then the reason of another condition. Absent if nothing needs\
                   \ attention."
+                type: "string"
+              reconnection:
+                description: "The next step for servers that have lost contact after\
+                  \ a restart with new addresses. Absent if none has, and during a\
+                  \ maintenance."
                 type: "string"
               repair:
                 description: "The repair of the placement. Absent while the placement\

@@ -2,7 +2,7 @@ package dev.redismaintenance.api;
 
 /** The conditions that a NodeMaintenance reports, and what True means for each. */
 public enum ConditionType {
-    /** Mode On: the node is in maintenance and it is safe to service the worker. Mode Off: everything is restored. */
+    /** Mode On: its nodes can stop safely. Other nodes on the worker need their own maintenance. Mode Off: everything is restored. */
     Ready,
     /** Work goes on, or is waited for without anybody having to act. Never True together with Stalled. */
     Reconciling,

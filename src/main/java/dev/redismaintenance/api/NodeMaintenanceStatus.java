@@ -15,7 +15,8 @@ public class NodeMaintenanceStatus {
             + "cluster.")
     private Long observedGeneration;
 
-    @JsonPropertyDescription("Ready=True means that the node is in maintenance and the worker can be serviced safely (with mode "
+    @JsonPropertyDescription("Ready=True means that the pod of podName, or the namespace's cluster nodes on the worker of nodeName, "
+            + "can stop safely (with mode "
             + "\"Off\": that everything is restored). Reconciling=True: the operator is working. Stalled=True: a person must act. The "
             + "other conditions report single steps.")
     private List<Condition> conditions = new ArrayList<>();

@@ -37,11 +37,7 @@ import io.fabric8.kubernetes.model.annotation.Version;
         name = "Stalled",
         jsonPath = ".status.stalled.reason",
         type = AdditionalPrinterColumn.Type.STRING)
-@AdditionalPrinterColumn(
-        name = "Checked",
-        jsonPath = ".status.checkedAt",
-        type = AdditionalPrinterColumn.Type.DATE,
-        priority = 1)
+@AdditionalPrinterColumn(name = "Checked", jsonPath = ".status.checkedAt", type = AdditionalPrinterColumn.Type.DATE)
 public class ProtectedCluster extends CustomResource<Void, ProtectedClusterStatus> implements Namespaced {
     static final String DESCRIPTION =
             "Says whether a cluster with the annotation redis-maintenance.dev/automatic serves and is protected, "

@@ -45,7 +45,11 @@ public record ProtectedClusterStatus(
         Repair repair,
 
         @JsonPropertyDescription("A maintenance of the cluster that needs a person. Absent if none does.")
-        Stalled stalled) {
+        Stalled stalled,
+
+        @JsonPropertyDescription("The next step for servers that have lost contact after a restart with new addresses. "
+                + "Absent if none has, and during a maintenance.")
+        String reconnection) {
 
     /** Creates the status of a cluster whose placement needs no repair, and that has no stalled maintenance. */
     public ProtectedClusterStatus(
@@ -58,7 +62,7 @@ public record ProtectedClusterStatus(
             List<Worker> workers,
             Integer omittedWorkers,
             List<String> spares) {
-        this(shards, pods, reason, checkedAt, conditions, workloads, workers, omittedWorkers, spares, null, null);
+        this(shards, pods, reason, checkedAt, conditions, workloads, workers, omittedWorkers, spares, null, null, null);
     }
 
     /** Creates the status of a cluster that has no spare servers (primaries without slots). */

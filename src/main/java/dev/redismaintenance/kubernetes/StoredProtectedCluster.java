@@ -55,12 +55,21 @@ public record StoredProtectedCluster(
         }
     }
 
+    /** Returns whether the reconciler has work to do for this cluster, even without a maintenance. */
+    public boolean needsPass() {
+        return needsRepair() || needsReconnection();
+    }
+
+    public boolean needsReconnection() {
+        return status.map(ProtectedClusterStatus::reconnection).isPresent();
+    }
+
     /**
      * Returns whether the placement repair has work to do: either a repair has stored its progress, or the status lists
      * planned steps and the user's annotation allows them. The steps are taken from the status, so that users can see
      * each step there before the operator takes it.
      */
-    public boolean needsPass() {
+    public boolean needsRepair() {
         return !repair.equals(PlacementRepairProgress.NONE)
                 || status.map(ProtectedClusterStatus::repair)
                         .filter(shown ->

@@ -4,6 +4,7 @@ import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.api.NodeMaintenanceSpec;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.pod.StopRequest;
+import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.kubernetes.ApiCalls;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.PodQuery;
@@ -21,6 +22,7 @@ import dev.redismaintenance.operator.resource.PatchCommandAdvice;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Trouble;
 import dev.redismaintenance.plan.machine.DrainForecast;
+import dev.redismaintenance.plan.member.Reunion;
 import dev.redismaintenance.plan.pod.EnterPlanner;
 import dev.redismaintenance.plan.pod.ReleasePlanner;
 import dev.redismaintenance.plan.pod.ReleaseRequest;
@@ -44,8 +46,11 @@ public final class DrainPreview {
     private final DrainPreviewObserver.Sources sources;
     private final Supplier<OperatorMemory> emptyMemory;
     private final Clock clock;
+    private final boolean heals;
 
-    DrainPreview(DrainPreviewObserver.Sources sources, Supplier<OperatorMemory> emptyMemory, Clock clock) {
+    DrainPreview(
+            DrainPreviewObserver.Sources sources, Supplier<OperatorMemory> emptyMemory, Clock clock, boolean heals) {
+        this.heals = heals;
         this.sources = sources;
         this.emptyMemory = emptyMemory;
         this.clock = clock;
@@ -53,6 +58,11 @@ public final class DrainPreview {
 
     public PlacementRepairObserver repairs() {
         return new PlacementRepairObserver(sources.kubernetes(), sources.discovery());
+    }
+
+    /** Returns what {@link ClusterReconnector} would do next. */
+    public Optional<Decision> reconnection(ClusterView view) {
+        return Reunion.atRest(view, heals);
     }
 
     public Servers servers() {

@@ -89,7 +89,7 @@ public final class MaintenanceLoop {
         SlotCountCache counts = new SlotCountCache(slotWork, executor, clock, COUNT_PATIENCE);
         this.preview = new DrainPreview(new DrainPreviewObserver.Sources(kubernetes, servers, discovery, counts, settings.evictions()),
                 emptyMemory,
-                clock);
+                clock, settings.healRestartedClusters());
         this.errors = new ErrorReporter(kubernetes, clock, () -> stopping);
         ShardSubscriberDisconnector subscribers = new ShardSubscriberDisconnector(kubernetes, servers);
         PlacementRepairReconciler repairs = new PlacementRepairReconciler(new PlacementRepairObserver(kubernetes, discovery),
@@ -101,7 +101,7 @@ public final class MaintenanceLoop {
         this.clusters = new ClusterPass(new PodDecisionInputReader(kubernetes, new PodReleaseObserver(kubernetes, observer, classifier),
                 pace),
                 new StaleCacheCheck(kubernetes), pods, () -> new PodEvictor(kubernetes, settings.evictions(), listener, clock), repairs,
-                settings);
+                new ClusterReconnector(repairs.survey(), repairs.runner(), settings.healRestartedClusters(), pace), settings);
         this.workers = new WorkerLoop(kubernetes,
                 new WorkerObserver(kubernetes, observer, classifier, memory, questions, pace.waitsTooLong(), settings.evictions()),
                 new WorkerStepRunner(kubernetes, runner),

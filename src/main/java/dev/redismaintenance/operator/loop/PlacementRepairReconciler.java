@@ -51,7 +51,8 @@ record PlacementRepairReconciler(PlacementRepairObserver survey, PlacementRepair
         for (PlacementRepairRequest request : survey.kubernetes().repairRequests(namespace.name())) {
             LogContext.begin(namespace.name(), request.report().name());
             try {
-                changed |= namespace.itemOf(request.pods()).equals(item)
+                changed |= request.report().needsRepair()
+                        && namespace.itemOf(request.pods()).equals(item)
                         && repair(pass, cluster, request, answers, result);
             } catch (KubernetesException e) {
                 // A conflict is normal here. The periodic check of the cluster writes the same ProtectedCluster, and

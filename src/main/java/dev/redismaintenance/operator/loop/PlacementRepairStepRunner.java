@@ -125,7 +125,7 @@ record PlacementRepairStepRunner(
         return true;
     }
 
-    private void run(Step step, Map<NodeId, Endpoint> endpoints) throws ServerException {
+    void run(Step step, Map<NodeId, Endpoint> endpoints) throws ServerException {
         switch (step) {
             case Step.Handover handover -> servers.failover(endpoints.get(handover.to()));
             case Step.Replicate replicate -> servers.replicate(endpoints.get(replicate.node()), replicate.primary());
@@ -163,7 +163,7 @@ record PlacementRepairStepRunner(
      * Publishes the event, and only logs a failure. A failed event must not interrupt the repair while a shard lacks
      * its replica.
      */
-    private void publish(String namespace, PlacementRepairRequest request, Kubernetes.Event event) {
+    void publish(String namespace, PlacementRepairRequest request, Kubernetes.Event event) {
         try {
             for (PodFacts pod : request.pods().stream().limit(1).toList()) {
                 kubernetes.controllerEvent(namespace, pod, event);

@@ -26,6 +26,7 @@ import dev.redismaintenance.plan.pod.SavePlanner;
 import dev.redismaintenance.plan.pod.SnapshotPlanner;
 import dev.redismaintenance.plan.pod.UnplannedPromotion;
 import dev.redismaintenance.plan.rehearsal.Rehearsal;
+import dev.redismaintenance.plan.rehearsal.SaveForecast;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.Set;
@@ -106,7 +107,7 @@ final class PodDecider {
             Rehearsal rehearsal = Rehearsal.of(situation, request, asked.wants());
             // Stop a running slot migration, because someone may have set dryRun in the middle of it.
             return new PodDecision(
-                    withoutRelease(rehearsal.decision()),
+                    SaveForecast.refusal(rehearsal).orElseGet(() -> withoutRelease(rehearsal.decision())),
                     Optional.of(rehearsal),
                     situation.slots().moving());
         }
@@ -198,20 +199,7 @@ final class PodDecider {
                         decided.gates());
     }
 
-    /**
-     * Refuses to reconnect the servers of a restarted cluster unless {@code healRestartedClusters} allows it. A person
-     * then has to introduce the servers to each other.
-     */
     private Decision refuseIfNotAllowed(Decision planned) {
-        if (settings.healRestartedClusters() || planned.reason() != Reason.Reuniting) {
-            return planned;
-        }
-        String byHand = Reunion.byHand(situation);
-        return new Decision.Refuse(
-                Reason.Scattered,
-                "the servers returned with new addresses and lost contact. Set operator.healRestartedClusters=true in the operator's "
-                        + "chart, or connect them by hand"
-                        + (byHand.isEmpty() ? "" : ": " + byHand),
-                planned.gates());
+        return Reunion.ifAllowed(planned, situation, settings.healRestartedClusters());
     }
 }

@@ -84,7 +84,19 @@ public record PlacementRepairObserver(Kubernetes kubernetes, ClusterDiscovery di
     public Optional<String> busy(String namespace, PlacementRepairRequest request, List<MaintenanceRequest> all)
             throws KubernetesException {
         List<PodFacts> pods = request.pods();
-        Optional<String> maintenance = all.stream()
+        Optional<String> maintenance = maintenance(pods, all);
+        Optional<String> asked = pods.stream()
+                .filter(pod -> pod.mark().isPresent()
+                        || pod.leave().request().isPresent()
+                        || pod.leave().drainable())
+                .map(pod -> "pod " + pod.name() + " is asked to leave")
+                .findFirst();
+        return maintenance.isPresent() || asked.isPresent() ? maintenance.or(() -> asked) : update(namespace, pods);
+    }
+
+    /** Returns a clause for messages that names a maintenance of these pods. */
+    public static Optional<String> maintenance(List<PodFacts> pods, List<MaintenanceRequest> all) {
+        return all.stream()
                 .filter(one ->
                         !one.dryRun() && !one.givenUp() && (one.wants() || one.stage() != MaintenanceStage.ENDED))
                 .filter(one -> pods.stream()
@@ -93,13 +105,6 @@ public record PlacementRepairObserver(Kubernetes kubernetes, ClusterDiscovery di
                                 : pod.name().equals(one.pod())))
                 .map(one -> "the maintenance " + one.root().name() + " runs")
                 .min(Comparator.naturalOrder());
-        Optional<String> asked = pods.stream()
-                .filter(pod -> pod.mark().isPresent()
-                        || pod.leave().request().isPresent()
-                        || pod.leave().drainable())
-                .map(pod -> "pod " + pod.name() + " is asked to leave")
-                .findFirst();
-        return maintenance.isPresent() || asked.isPresent() ? maintenance.or(() -> asked) : update(namespace, pods);
     }
 
     private Optional<String> update(String namespace, List<PodFacts> pods) throws KubernetesException {

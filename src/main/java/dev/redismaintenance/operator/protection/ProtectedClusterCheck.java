@@ -25,6 +25,7 @@ import dev.redismaintenance.operator.resource.MaintenanceIntent;
 import dev.redismaintenance.operator.resource.MaintenanceRequest;
 import dev.redismaintenance.operator.resource.ProgressReader;
 import dev.redismaintenance.operator.resource.ProgressRecord.Fact;
+import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.machine.DrainForecast;
 import dev.redismaintenance.plan.repair.PlacementRepairSearch;
 import dev.redismaintenance.plan.repair.RepairSituation;
@@ -216,8 +217,21 @@ public record ProtectedClusterCheck(
             LOG.error("the drains of the cluster of {}/{} cannot be foreseen", namespace, group.key(), e);
             unchecked = Optional.of(ConditionResult.ofFailure("an error of the operator, which its log shows"));
         }
+        Optional<String> reconnection = unchecked.isPresent()
+                ? Optional.empty()
+                : preview.reconnection(view).map(Decision::message);
         return new ProtectionStatus.Findings(
-                group.workloads(), view, hold, forecasts, unchecked, manager, repair, swapping, serving, stalled);
+                group.workloads(),
+                view,
+                hold,
+                forecasts,
+                unchecked,
+                manager,
+                repair,
+                swapping,
+                serving,
+                stalled,
+                reconnection);
     }
 
     private RepairSituation forRepair(String namespace, PlacementRepairRequest request, ServerAnswerCache answers)

@@ -25,7 +25,7 @@ public enum ProtectionReason {
             "Add the annotation redis-maintenance.dev/automatic to its manifest: true keeps the protection, and false ends it."),
     AnnotationRemoved(
             ConditionStatus.True,
-            "An annotation was removed, and its last value still counts.",
+            "An annotation was removed or has an invalid value, and its last valid value still counts.",
             "Add it to the manifest in Git or to the values of the chart. automatic=false ends the protection, and placement=keep "
                     + "the repair."),
     AutomaticMaintenanceOff(

@@ -63,6 +63,7 @@ record ProtectionStatus(Optional<ProtectedClusterStatus> before, Instant now) {
      * @param swapping whether the placement repair has moved a replica to another shard and has not finished that
      *     change
      * @param serving whether the cluster serves all its slots
+     * @param reconnection the next step for servers that have lost contact, if the cluster has no maintenance
      */
     record Findings(
             List<OptedInWorkload> workloads,
@@ -74,7 +75,8 @@ record ProtectionStatus(Optional<ProtectedClusterStatus> before, Instant now) {
             Optional<ProtectedClusterStatus.Repair> repair,
             boolean swapping,
             ConditionResult serving,
-            Optional<Stalled> stalled) {
+            Optional<Stalled> stalled,
+            Optional<String> reconnection) {
 
         /**
          * Returns whether a server is loading data or synchronizing. This needs no person's help, however long it
@@ -152,7 +154,8 @@ record ProtectionStatus(Optional<ProtectedClusterStatus> before, Instant now) {
                 workers.size() > MOST_WORKERS ? workers.size() - MOST_WORKERS : null,
                 spares(found.view()),
                 found.repair().orElse(null),
-                found.stalled().orElse(null));
+                found.stalled().orElse(null),
+                found.reconnection().map(ConditionList::storable).orElse(null));
     }
 
     /** An outage comes first, then a stalled maintenance, then a condition that is False, and then one that is Unknown. */
@@ -175,8 +178,10 @@ record ProtectionStatus(Optional<ProtectedClusterStatus> before, Instant now) {
             return ConditionResult.of(ProtectionReason.NotACluster);
         }
         return found.stalled()
+                .map(ProtectionStatus::text)
+                .or(() -> found.reconnection().map(next -> "Reconnection: " + next + "."))
                 .filter(any -> seen.status() == ConditionStatus.False)
-                .map(stalled -> new ConditionResult(seen.status(), seen.reason(), seen.message() + " " + text(stalled)))
+                .map(more -> new ConditionResult(seen.status(), seen.reason(), seen.message() + " " + more))
                 .orElse(seen);
     }
 
@@ -304,7 +309,7 @@ record ProtectionStatus(Optional<ProtectedClusterStatus> before, Instant now) {
             if (!workload.removed().isEmpty()) {
                 return ConditionResult.of(
                         ProtectionReason.AnnotationRemoved,
-                        workload.name() + " has lost " + String.join(" and ", workload.removed()) + ".");
+                        workload.name() + " has no valid " + String.join(" and ", workload.removed()) + ".");
             }
         }
         return withDeployments(found);

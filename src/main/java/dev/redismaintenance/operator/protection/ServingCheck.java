@@ -91,7 +91,7 @@ final class ServingCheck {
             return "That is normal for some seconds after a primary has started. If it lasts, compare CLUSTER NODES of the primaries.";
         }
         return "Other servers have lost contact with " + Plural.some(suspected)
-                + ". Check the network between the pods. If all pods have new addresses, connect them with CLUSTER MEET.";
+                + ". Check the network between the pods.";
     }
 
     private static String primariesDown(ClusterView view, List<Member> down) {

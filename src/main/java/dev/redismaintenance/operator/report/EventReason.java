@@ -56,6 +56,9 @@ public enum EventReason {
     NotDrainable(Type.Warning, "The drain of one of the cluster's workers would be held. The message has the cause and the fix."),
     NotResilient(Type.Warning, "The cluster would not survive the failure of one of its workers or zones. The message has the repair."),
     NotServing(Type.Warning, "The cluster does not serve all its slots. The message has the cause. This event is on the StatefulSet."),
+    Reconnecting(Type.Normal, "The operator has connected a server that had lost contact after a restart. This event and the next are on "
+            + "the StatefulSet."),
+    ReconnectionFailed(Type.Warning, "A server has refused such a step. The message has the answer."),
     RepairStep(Type.Normal, "The operator has taken a step to repair the placement. This event and the next two are on the StatefulSet."),
     RepairStepFailed(Type.Warning, "A server or the API server has refused such a step. The message has the answer."),
     NotRepaired(Type.Warning, "The annotation redis-maintenance.dev/placement has no effect, a safety check refuses the next step, or "

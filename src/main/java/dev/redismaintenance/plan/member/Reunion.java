@@ -7,6 +7,7 @@ import dev.redismaintenance.cluster.node.NodeReport;
 import dev.redismaintenance.cluster.node.NodeRow;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.text.Plural;
+import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.cluster.view.Position;
 import dev.redismaintenance.plan.Decision;
@@ -51,6 +52,8 @@ import java.util.stream.Collectors;
  */
 public final class Reunion {
     private final Situation s;
+    /** Whether the replicas of all shards are looked after, and not only those of the target's shard. */
+    private final boolean allShards;
     private final Set<NodeId> members;
     /** Of them, who answers. */
     private final List<Member> here;
@@ -73,8 +76,9 @@ public final class Reunion {
         }
     }
 
-    private Reunion(Situation s) {
+    private Reunion(Situation s, boolean allShards) {
         this.s = s;
+        this.allShards = allShards;
         this.members = s.recorded().filter(Recorded::thisActivation).map(r -> r.placement().positions().keySet()).orElseGet(() -> s.view()
                 .members().keySet());
         this.here = s.view().all().stream().filter(m -> members.contains(m.id()) && m.reachable() && !m.isolated())
@@ -87,14 +91,31 @@ public final class Reunion {
     }
 
     public static Optional<Decision> next(Situation s) {
-        return new Reunion(s).next();
+        return new Reunion(s, s.begun()).next();
+    }
+
+    /** Returns the next step for a cluster that has no maintenance. */
+    public static Optional<Decision> atRest(ClusterView view, boolean heals) {
+        Situation s = Situation.NOTHING_SEEN.with(view);
+        return new Reunion(s, true).next().map(planned -> ifAllowed(planned, s, heals));
+    }
+
+    /** Refuses to reconnect the servers unless {@code healRestartedClusters} allows it. A person then has to do that. */
+    public static Decision ifAllowed(Decision planned, Situation s, boolean heals) {
+        if (heals || planned.reason() != Reason.Reuniting) {
+            return planned;
+        }
+        String byHand = byHand(s);
+        return new Decision.Refuse(Reason.Scattered, "the servers returned with new addresses and lost contact. Set "
+                + "operator.healRestartedClusters=true in the operator's chart, or connect them by hand"
+                + (byHand.isEmpty() ? "" : ": " + byHand), planned.gates());
     }
 
     /**
      * All that a person has to do where this operator may not, in the order in which it has to be done; empty where nobody has to be met.
      */
-    public static String byHand(Situation s) {
-        Reunion reunion = new Reunion(s);
+    private static String byHand(Situation s) {
+        Reunion reunion = new Reunion(s, s.begun());
         List<Set<NodeId>> groups = reunion.groups();
         Optional<Member> hub = groups.size() < 2 ? Optional.empty() : reunion.hub(groups);
         return hub.map(h -> reunion.byHand(h, reunion.lost(h, groupOf(h, groups)))).orElse("");
@@ -170,7 +191,7 @@ public final class Reunion {
      * shard is its business.
      */
     private Optional<Decision> attach() {
-        return here.stream().filter(m -> m.cutOffFromPrimary() && (s.begun() || ofTargetsShard(m)))
+        return here.stream().filter(m -> m.cutOffFromPrimary() && (allShards || ofTargetsShard(m)))
                 .flatMap(m -> m.primary().map(byId::get).filter(Member::voter).stream()
                 .filter(p -> asksElsewhere(m, p)).map(p -> Decisions.act(new Step.Replicate(m.id(), p.id()), Reason.Reuniting, m.name()
                         + " looks for its primary "

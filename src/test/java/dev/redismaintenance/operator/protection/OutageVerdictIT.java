@@ -103,7 +103,8 @@ class OutageVerdictIT {
         await().atMost(PATIENCE).pollInterval(Duration.ofSeconds(2)).untilAsserted(() -> {
             String table = kubectl("get rpcl").strip().replaceAll(" +", " ").replace(" \n", "\n");
             assertTrue(
-                    table.matches("NAME SHARDS PODS PROTECTED DRAINABLE RESILIENT SERVING REASON STALLED\n" + row),
+                    table.matches("NAME SHARDS PODS PROTECTED DRAINABLE RESILIENT SERVING REASON STALLED CHECKED\n"
+                            + row + " \\d\\w+"),
                     table);
         });
     }

@@ -244,6 +244,7 @@ class ProtectionApiIT {
                         Optional.empty(),
                         false,
                         ConditionResult.of(ProtectionReason.AllSlotsServed),
+                        Optional.empty(),
                         Optional.empty()));
         api.write(namespace, old, status);
         await().atMost(PATIENCE)
@@ -509,6 +510,14 @@ class ProtectionApiIT {
         await().atMost(PATIENCE)
                 .until(() -> informers.statefulSet(namespace, "cache").isPresent());
         createServer("web", "StatefulSet", AutomaticOptIn.ANNOTATION + ": 'true'");
+
+        assertEquals(List.of(), api.workloads(namespace));
+    }
+
+    @Test
+    void a_pod_cannot_get_another_kind_of_workload_recorded_by_naming_it_as_its_owner() {
+        createServer("cache-x7k2p", "DaemonSet", "");
+        createServer("web", "DaemonSet", AutomaticOptIn.ANNOTATION + ": 'true'");
 
         assertEquals(List.of(), api.workloads(namespace));
     }

@@ -41,6 +41,7 @@ class ProtectionStatusTest {
                         Optional.empty(),
                         false,
                         ConditionResult.of(ProtectionReason.AllSlotsServed),
+                        Optional.empty(),
                         Optional.empty()));
     }
 

@@ -184,7 +184,7 @@ class MountedConfigurationIT {
                         .build());
     }
 
-    private static void defineProtectedClusters(Ground ground) throws IOException {
+    static void defineProtectedClusters(Ground ground) throws IOException {
         String text = Files.readString(Path.of("crds", "protectedclusters.redis-maintenance.dev-v1.yml"));
         CustomResourceDefinition crd = Serialization.unmarshal(text, CustomResourceDefinition.class);
         ground.client.resource(crd).forceConflicts().serverSideApply();
