@@ -19,7 +19,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
 /** Tests the rule against control characters on a real API server, which first has the definition without that rule. */
-class PrintableTextIT {
+public class PrintableTextIT {
     private static final String REFUSAL = "write it in one line";
 
     @Test
@@ -67,7 +67,8 @@ class PrintableTextIT {
         return Installed.maintenance(name, "{podName: cache-2, reason: \"" + escaped + "\"}");
     }
 
-    private static void install(KubernetesClient client, boolean withRule) throws IOException {
+    /** Installs the CRD. Without the rule, it stores a reason as earlier versions did. */
+    public static void install(KubernetesClient client, boolean withRule) throws IOException {
         CustomResourceDefinition crd =
                 Serialization.unmarshal(Files.readString(Crd.FILE), CustomResourceDefinition.class);
         if (!withRule) {

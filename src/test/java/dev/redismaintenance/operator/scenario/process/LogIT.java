@@ -6,14 +6,19 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.api.NodeMaintenanceSpec;
+import dev.redismaintenance.api.PrintableTextIT;
 import dev.redismaintenance.operator.support.Ground;
 import dev.redismaintenance.operator.support.Maintenances;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.tools.demo.OperatorProcess;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import java.io.IOException;
 import java.nio.file.Files;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -47,7 +52,7 @@ class LogIT {
                         OperatorProcess.start(ground.accountKubeconfig(), ground.namespace, environment)) {
             assertTrue(operator.awaitStarted(), () -> "it has ended, see " + operator.log());
             Maintenances maintenances = new Maintenances(ground.client, ground.namespace);
-            ground.client.resource(request(ground)).create();
+            storeAsEarlierVersion(ground);
             maintenances.awaitReady("patch", Reason.InMaintenance);
             maintenances.delete("patch");
             maintenances.awaitGone("patch");
@@ -62,6 +67,19 @@ class LogIT {
                     log.contains(
                             json ? new ObjectMapper().writeValueAsString(LOGGED).replace("\"", "") : LOGGED),
                     log);
+        }
+    }
+
+    /** The CRD refuses such a reason in a new resource, but an upgrade keeps those that are stored. */
+    private static void storeAsEarlierVersion(Ground ground) throws IOException {
+        PrintableTextIT.install(ground.client, false);
+        try {
+            Awaitility.await("the CRD without the rule")
+                    .atMost(Duration.ofSeconds(60))
+                    .ignoreException(KubernetesClientException.class)
+                    .until(() -> ground.client.resource(request(ground)).create() != null);
+        } finally {
+            PrintableTextIT.install(ground.client, true);
         }
     }
 

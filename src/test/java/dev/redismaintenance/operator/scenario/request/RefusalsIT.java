@@ -319,8 +319,10 @@ class RefusalsIT {
             refused(both, "secure-0", spec -> { }, Reason.NodeUnreachable, ":6380 cannot be reached", "in plain text to port 6380",
                     "come from the annotation redis-maintenance.dev/connection of pod secure-0");
             annotate("secure-0", "{tls: {caSecretName: there-is-none}}");
-            refused(both, "secure-0", spec -> { }, Reason.ConnectionSettingsInvalid, "no Secret there-is-none",
-                    "named by the annotation redis-maintenance.dev/connection of pod secure-0");
+            refused(both, "secure-0", spec -> { }, Reason.ConnectionSettingsInvalid, "kubectl label secret there-is-none",
+                    "the annotation redis-maintenance.dev/connection of pod secure-0");
+            refused(both, "secure-0", spec -> spec.setConnection(tls("there-is-none", null)), Reason.ConnectionSettingsInvalid,
+                    "no Secret there-is-none");
             refused(both, "secure-0", spec -> spec.setConnection(tls("secure-tls", null)), Reason.TlsMismatch, "client certificate", "certSecretName");
             ground.client.resource(new SecretBuilder().withNewMetadata().withNamespace(ground.namespace).withName("stranger").endMetadata()
                     .withData(TestCertificates.forNames("stranger.test").secretData()).build()).create();
