@@ -142,6 +142,10 @@ class ConnectionsIT {
             scene.cluster.pods().forEach(pod -> annotate(pod, "{auth: {secretName: there-is-none}}"));
             scene.maintenances.awaitStalled("patch", Reason.ConnectionSettingsInvalid);
             scene.cluster.pods().forEach(pod -> annotate(pod, "{auth: {secretName: cache-auth}}"));
+            scene.awaitThat("the advice", () -> scene.maintenances.condition("patch", ConditionType.Ready).orElseThrow().getMessage()
+                    .contains("kubectl label secret cache-auth"));
+            Ground.edit(scene.ground.client.secrets().inNamespace(scene.ground.namespace).withName("cache-auth"),
+                    secret -> new SecretBuilder(secret).editMetadata().addToLabels(PodReader.CONNECTION, "true").endMetadata().build());
             scene.maintenances.awaitReady("patch", Reason.InMaintenance);
             annotate("cache-1", null);
             scene.awaitLooks();
