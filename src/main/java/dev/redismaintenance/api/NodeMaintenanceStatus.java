@@ -16,9 +16,8 @@ public class NodeMaintenanceStatus {
     private Long observedGeneration;
 
     @JsonPropertyDescription("Ready=True means that the pod of podName, or the namespace's cluster nodes on the worker of nodeName, "
-            + "can stop safely (with mode "
-            + "\"Off\": that everything is restored). Reconciling=True: the operator is working. Stalled=True: a person must act. The "
-            + "other conditions report single steps.")
+            + "can stop safely (with mode \"Off\": that everything is restored). Reconciling=True: the operator is working. "
+            + "Stalled=True: a person must act. The other conditions report single steps.")
     private List<Condition> conditions = new ArrayList<>();
 
     @JsonPropertyDescription("The safety checks and their results.")

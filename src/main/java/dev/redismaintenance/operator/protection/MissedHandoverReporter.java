@@ -202,7 +202,7 @@ public final class MissedHandoverReporter {
         };
         String cause = pod.leave().request().isPresent()
                 ? "The webhook was holding it. Unless it has crashed or was deleted, a call of the webhook has failed; "
-                        + "automatic.webhook.failurePolicy=Fail prevents that."
+                        + "automatic.webhook.failClosed=Protected prevents that."
                 : "Its server or worker has failed, it was deleted by force, stopped while no replica could take over, "
                         + "or the webhook did not answer: see kubectl get protectedclusters.";
         counter.run();
