@@ -24,7 +24,9 @@ build_release() {
   git clone -q "file://$checkout" clone
   make -C clone dist IMAGE_NAME=localhost/redis-maintenance-operator DIST_IMAGE=true
   mkdir traffic
+  # A ConfigMap holds 1 MiB, so the jar has only the classes that TrafficPod.isOfClient selects.
   (cd clone/target/test-classes && find dev/redismaintenance/{ground,tools/e2e} -maxdepth 1 -name '*.class' ! -name '*Test*') |
+    grep -E '/ground/|/(LiveTraffic|Told|WriteHistory)[$.]' |
     sed 's|^|-C clone/target/test-classes |' | xargs jar cf traffic/traffic.jar
   tr : '\n' <clone/target/image.classpath | grep -E '/(awaitility|hamcrest)-[0-9.]+\.jar$' | xargs cp -t traffic
   mv clone/target/dist dist
