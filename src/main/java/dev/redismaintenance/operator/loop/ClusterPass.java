@@ -29,7 +29,6 @@ record ClusterPass(
         PodPlanExecutor pods,
         Supplier<PodEvictor> evictors,
         PlacementRepairReconciler repairs,
-        ClusterReconnector reconnector,
         OperatorSettings settings) {
 
     /** @param resources the NodeMaintenances of the cluster's pods */
@@ -51,8 +50,8 @@ record ClusterPass(
         }
 
         // 2. Reconnect a restarted cluster, and repair the placement. During a maintenance, the repair only finishes an
-        // exchange of two replicas that it has already begun, so that the maintenance finds a replica in each shard.
-        if (reconnector.run(pass, cluster, answers, result) || repairs.run(pass, cluster, answers, result)) {
+        // exchange of two replicas that it has begun, so that the maintenance finds a replica in each shard.
+        if (repairs.run(pass, cluster, answers, result)) {
             return;
         }
 

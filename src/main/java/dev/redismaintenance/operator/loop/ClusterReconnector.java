@@ -2,10 +2,8 @@ package dev.redismaintenance.operator.loop;
 
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.PlacementRepairRequest;
-import dev.redismaintenance.operator.memory.ClusterMemory;
 import dev.redismaintenance.operator.memory.NamespaceMemory;
 import dev.redismaintenance.operator.memory.ServerAnswerCache;
-import dev.redismaintenance.operator.memory.WorkItem;
 import dev.redismaintenance.operator.observe.PlacementRepairObserver;
 import dev.redismaintenance.operator.report.EventReason;
 import dev.redismaintenance.plan.Decision;
@@ -26,33 +24,13 @@ record ClusterReconnector(PlacementRepairObserver survey, PlacementRepairStepRun
     private static final Logger LOG = LoggerFactory.getLogger(ClusterReconnector.class);
 
     /** Returns whether a step has changed the cluster. */
-    boolean run(PassContext pass, ClusterMemory cluster, ServerAnswerCache answers, PassResult result) {
-        NamespaceMemory namespace = pass.namespace();
-        WorkItem item = new WorkItem.Cluster(namespace.name(), cluster);
-        boolean changed = false;
-        for (PlacementRepairRequest request : survey.kubernetes().repairRequests(namespace.name())) {
-            LogContext.begin(namespace.name(), request.report().name());
-            try {
-                changed |= request.report().needsReconnection()
-                        && namespace.itemOf(request.pods()).equals(item)
-                        && PlacementRepairObserver.maintenance(request.pods(), pass.requests())
-                                .isEmpty()
-                        && reconnect(pass, request, answers, result);
-            } catch (KubernetesException e) {
-                LOG.warn("the reconnection of the servers tries again: {}", e.getMessage());
-                result.again(pace.refused());
-            } catch (RuntimeException e) {
-                result.failRepair(e, pace.refused());
-            } finally {
-                LogContext.end();
-            }
-        }
-        return changed;
-    }
-
-    private boolean reconnect(
-            PassContext pass, PlacementRepairRequest request, ServerAnswerCache answers, PassResult result)
+    boolean run(PassContext pass, PlacementRepairRequest request, ServerAnswerCache answers, PassResult result)
             throws KubernetesException {
+        if (!request.report().needsReconnection()
+                || PlacementRepairObserver.maintenance(request.pods(), pass.requests())
+                        .isPresent()) {
+            return false;
+        }
         PlacementRepairObserver.Seen seen =
                 survey.look(pass.namespace().name(), request, Optional.empty(), answers, pass.now());
         // The cluster is busy here only if one of its pods has not opted in.

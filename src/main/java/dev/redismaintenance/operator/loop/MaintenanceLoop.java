@@ -92,8 +92,10 @@ public final class MaintenanceLoop {
                 clock, settings.healRestartedClusters());
         this.errors = new ErrorReporter(kubernetes, clock, () -> stopping);
         ShardSubscriberDisconnector subscribers = new ShardSubscriberDisconnector(kubernetes, servers);
-        PlacementRepairReconciler repairs = new PlacementRepairReconciler(new PlacementRepairObserver(kubernetes, discovery),
-                new PlacementRepairStepRunner(kubernetes, servers, subscribers, listener), pace);
+        PlacementRepairObserver survey = new PlacementRepairObserver(kubernetes, discovery);
+        PlacementRepairStepRunner repairSteps = new PlacementRepairStepRunner(kubernetes, servers, subscribers, listener);
+        PlacementRepairReconciler repairs = new PlacementRepairReconciler(survey, repairSteps,
+                new ClusterReconnector(survey, repairSteps, settings.healRestartedClusters(), pace), pace);
         PodPlanExecutor pods = new PodPlanExecutor(kubernetes, runner,
                 new StaleClientFinder(kubernetes, servers, clock, settings.waitForClients()),
                 subscribers, leases, readyMonitor, listener, pace);
@@ -101,7 +103,7 @@ public final class MaintenanceLoop {
         this.clusters = new ClusterPass(new PodDecisionInputReader(kubernetes, new PodReleaseObserver(kubernetes, observer, classifier),
                 pace),
                 new StaleCacheCheck(kubernetes), pods, () -> new PodEvictor(kubernetes, settings.evictions(), listener, clock), repairs,
-                new ClusterReconnector(repairs.survey(), repairs.runner(), settings.healRestartedClusters(), pace), settings);
+                settings);
         this.workers = new WorkerLoop(kubernetes,
                 new WorkerObserver(kubernetes, observer, classifier, memory, questions, pace.waitsTooLong(), settings.evictions()),
                 new WorkerStepRunner(kubernetes, runner),

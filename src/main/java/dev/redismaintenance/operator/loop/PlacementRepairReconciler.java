@@ -30,9 +30,10 @@ import org.slf4j.event.Level;
 /**
  * Repairs the placement of a cluster, as one part of a {@link ClusterPass}. It begins no repair while a maintenance or
  * a rolling update affects the cluster. It holds the Lease only for the time of one step, because another process can
- * continue from the stored record.
+ * continue from the stored record. Servers that have lost contact are connected first.
  */
-record PlacementRepairReconciler(PlacementRepairObserver survey, PlacementRepairStepRunner runner, Pace pace) {
+record PlacementRepairReconciler(
+        PlacementRepairObserver survey, PlacementRepairStepRunner runner, ClusterReconnector reconnector, Pace pace) {
     private static final Logger LOG = LoggerFactory.getLogger(PlacementRepairReconciler.class);
 
     /**
@@ -51,14 +52,14 @@ record PlacementRepairReconciler(PlacementRepairObserver survey, PlacementRepair
         for (PlacementRepairRequest request : survey.kubernetes().repairRequests(namespace.name())) {
             LogContext.begin(namespace.name(), request.report().name());
             try {
-                changed |= request.report().needsRepair()
-                        && namespace.itemOf(request.pods()).equals(item)
-                        && repair(pass, cluster, request, answers, result);
+                changed |= namespace.itemOf(request.pods()).equals(item)
+                        && (reconnector.run(pass, request, answers, result)
+                                || (request.report().needsRepair() && repair(pass, cluster, request, answers, result)));
             } catch (KubernetesException e) {
                 // A conflict is normal here. The periodic check of the cluster writes the same ProtectedCluster, and
                 // the cache may lack the last record of the repair.
                 LOG.atLevel(e.conflict() ? Level.DEBUG : Level.WARN)
-                        .log("the repair of the placement tries again: {}", e.getMessage());
+                        .log("the repair of the cluster tries again: {}", e.getMessage());
                 result.again(e.conflict() ? pace.waiting() : pace.refused());
             } catch (RuntimeException e) {
                 result.failRepair(e, WHILE_REFUSED);

@@ -10,14 +10,12 @@ import dev.redismaintenance.ground.Kubectl;
 import dev.redismaintenance.kubernetes.ExtraMetadata;
 import dev.redismaintenance.kubernetes.client.Fabric8Kubernetes;
 import dev.redismaintenance.kubernetes.client.Fabric8ProtectedClusterApi;
-import dev.redismaintenance.kubernetes.pod.AutomaticOptIn;
 import dev.redismaintenance.kubernetes.watch.Informers;
 import dev.redismaintenance.operator.drains.DrainSettings;
+import dev.redismaintenance.operator.support.OptedInPod;
 import dev.redismaintenance.operator.support.Scene;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.threads.SharedTimer;
-import io.fabric8.kubernetes.api.model.Pod;
-import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,7 +44,7 @@ class OutageVerdictIT {
 
     @BeforeEach
     void start(@TempDir Path directory) throws Exception {
-        scene = new Scene("valkey:9.1", spec -> spec.pods(OutageVerdictIT::annotated));
+        scene = new Scene("valkey:9.1", spec -> spec.pods(OptedInPod::of));
         String namespace = scene.ground.namespace;
         KubernetesClient client = scene.ground.client;
         scene.stopOperator();
@@ -78,21 +76,6 @@ class OutageVerdictIT {
         Optional.ofNullable(informers).ifPresent(Informers::stop);
         Optional.ofNullable(operator).ifPresent(RunningOperator::close);
         scene.close();
-    }
-
-    private static Pod annotated(Pod pod) {
-        return new PodBuilder(pod)
-                .editMetadata()
-                .addToAnnotations(AutomaticOptIn.ANNOTATION, "true")
-                .addNewOwnerReference()
-                .withApiVersion("apps/v1")
-                .withKind("StatefulSet")
-                .withName("cache")
-                .withUid("5e7")
-                .withController(true)
-                .endOwnerReference()
-                .endMetadata()
-                .build();
     }
 
     private String kubectl(String arguments) throws Exception {

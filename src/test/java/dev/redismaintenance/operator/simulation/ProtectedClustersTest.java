@@ -291,6 +291,10 @@ class ProtectedClustersTest {
 
     private void startWithTwoSets() {
         start(true, SAMPLE);
+        addLeaderAndFollower(namespace, cache);
+    }
+
+    static void addLeaderAndFollower(SimulatedNamespace namespace, WatchedCluster cache) {
         SimulatedStatefulSets workloads = new SimulatedStatefulSets(namespace);
         workloads.add(
                 "cache-leader",

@@ -7,13 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.operator.simulation.world.ProtectionReports;
 import dev.redismaintenance.operator.simulation.world.SimulatedNamespace;
-import dev.redismaintenance.operator.simulation.world.SimulatedStatefulSets;
 import dev.redismaintenance.operator.simulation.world.WatchedCluster;
 import dev.redismaintenance.server.ServerException;
-import dev.redismaintenance.tools.e2e.StatefulSetRules;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** All pods of a protected cluster restart with new addresses, while it has no maintenance. */
@@ -113,17 +110,7 @@ class ReconnectionAtRestTest {
     void a_cluster_with_a_pod_that_has_not_opted_in_is_not_changed() {
         namespace.world.healing();
         start();
-        SimulatedStatefulSets workloads = new SimulatedStatefulSets(namespace);
-        workloads.add(
-                "cache-leader",
-                cache,
-                new StatefulSetRules(0, 3, 0, true, Optional.empty()),
-                SimulatedStatefulSets.Template.PLAIN);
-        workloads.add(
-                "cache-follower",
-                cache,
-                new StatefulSetRules(3, 3, 0, true, Optional.empty()),
-                SimulatedStatefulSets.Template.PLAIN);
+        ProtectedClustersTest.addLeaderAndFollower(namespace, cache);
         reports.notAnnotated.add("cache-follower");
         namespace.within(
                 TWO_CHECKS,

@@ -7,12 +7,10 @@ import dev.redismaintenance.api.ConditionStatus;
 import dev.redismaintenance.api.ProtectedCluster;
 import dev.redismaintenance.ground.Placement;
 import dev.redismaintenance.ground.RedisCluster;
-import dev.redismaintenance.kubernetes.pod.AutomaticOptIn;
 import dev.redismaintenance.operator.support.ChartRelease;
 import dev.redismaintenance.operator.support.Ground;
+import dev.redismaintenance.operator.support.OptedInPod;
 import dev.redismaintenance.tier.Variants;
-import io.fabric8.kubernetes.api.model.Pod;
-import io.fabric8.kubernetes.api.model.PodBuilder;
 import java.time.Duration;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,7 +28,7 @@ class ReconnectionAtRestIT {
                         .image(image)
                         .args("--cluster-node-timeout", "5000", "--appendonly", "yes")
                         .layout("worker-1", "worker-2", "worker-3", "worker-3", "worker-1", "worker-2")
-                        .pods(ReconnectionAtRestIT::annotated)
+                        .pods(OptedInPod::of)
                         .create();
                 ChartRelease release = new ChartRelease(ground, "automatic: { webhook: { enabled: false } }\n")) {
             MountedConfigurationIT.defineProtectedClusters(ground);
@@ -62,20 +60,5 @@ class ReconnectionAtRestIT {
                 .flatMap(status -> status.conditions().stream())
                 .anyMatch(condition ->
                         condition.type().equals("Resilient") && condition.status() == ConditionStatus.True);
-    }
-
-    private static Pod annotated(Pod pod) {
-        return new PodBuilder(pod)
-                .editMetadata()
-                .addToAnnotations(AutomaticOptIn.ANNOTATION, "true")
-                .addNewOwnerReference()
-                .withApiVersion("apps/v1")
-                .withKind("StatefulSet")
-                .withName("cache")
-                .withUid("5e7")
-                .withController(true)
-                .endOwnerReference()
-                .endMetadata()
-                .build();
     }
 }
